@@ -35,6 +35,14 @@ async function keepsOrderAtEachQos(url, name) {
   await Promise.all([subscriber.endAsync(), publisher.endAsync()]);
 }
 
+// The client ignores the Receive Maximum of the server.
+async function publishesABurst() {
+  const client = await open(first, version5);
+  client.on('disconnect', ({ reasonCode }) => assert.fail(`disconnected with ${reasonCode}`));
+  await Promise.all(Array.from({ length: 3000 }, (_, number) => client.publishAsync('js/burst', `${number}`, { qos: 1 })));
+  await client.endAsync();
+}
+
 async function answersRequests() {
   const [service, caller] = [await open(first, version5), await open(second, version5)];
   await service.subscribeAsync('js/service', { qos: 1, properties: { subscriptionIdentifier: 7 } });
@@ -85,6 +93,7 @@ async function isTakenOver() {
 
 await keepsOrderAtEachQos(second, 'tcp');
 await keepsOrderAtEachQos(web, 'web');
+await publishesABurst();
 await answersRequests();
 await reconnectsAfterItsWill();
 await isTakenOver();

@@ -31,6 +31,8 @@ import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ConnectionId;
 import org.apache.activemq.command.XATransactionId;
 import org.apache.activemq.transport.failover.FailoverTransport;
+import org.apache.qpid.jms.JmsConnectionFactory;
+import org.apache.qpid.jms.policy.JmsDefaultMessageIDPolicy;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.messaging.Accepted;
 import org.apache.qpid.protonj2.types.messaging.Source;
@@ -295,6 +297,29 @@ class JmsConnectionsIT extends JmsServers {
         }
 
         assertThat(texts(consumer, 41)).containsOnlyOnce("last").endsWith("last");
+    }
+
+    /** A client with failover rejects a message whose own id it has had. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldDeliverAMessageAgainThatAmqpForwardsWithItsId(boolean isHoldfast) throws Exception {
+        Target openWire = new Target(JmsLibrary.OPENWIRE, isHoldfast);
+        Connection reader = keep(
+                JmsLibrary.OPENWIRE.failover(List.of(openWire.address()), "").createConnection());
+        reader.start();
+        Session session = reader.createSession();
+        String queue = newName();
+        MessageConsumer consumer = session.createConsumer(session.createQueue(queue));
+        send(session, session.createQueue(queue), "first");
+        String id = next(consumer).getJMSMessageID();
+        JmsConnectionFactory amqp = (JmsConnectionFactory) new Target(JmsLibrary.QPID, isHoldfast).factory();
+        ((JmsDefaultMessageIDPolicy) amqp.getMessageIDPolicy()).setMessageIDBuilder((producer, number) -> id);
+        Session forwarder = keep(amqp.createConnection()).createSession();
+
+        send(forwarder, forwarder.createQueue(queue), "forwarded");
+        send(session, session.createQueue(queue), "last");
+
+        assertThat(next(consumer).getJMSMessageID()).isEqualTo(id);
     }
 
     /** It uses node 2 after the link. */

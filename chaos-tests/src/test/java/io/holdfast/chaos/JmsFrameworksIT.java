@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.common.base.Preconditions;
 import io.holdfast.chaos.workload.JmsLibrary;
 import jakarta.jms.JMSContext;
+import jakarta.jms.Message;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import java.lang.annotation.Target;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.camel.CamelContext;
@@ -116,6 +119,26 @@ class JmsFrameworksIT extends JmsServers {
                 assertThat(caller.requestBody(service + replies, text)).isEqualTo("re: " + text);
             }
         }
+    }
+
+    /** Camel's selector for a shared queue of replies names each open request. */
+    @ParameterizedTest
+    @MethodSource("both")
+    void shouldTakeTheSelectorOfManyOpenRequests(Target target) throws Exception {
+        Session session = target.session();
+        Queue replies = session.createQueue(newName());
+        List<String> ids = IntStream.range(0, 400)
+                .mapToObj("Camel-0123456789ABCDE-%016X"::formatted)
+                .toList();
+        for (String id : List.of("another", ids.get(399))) {
+            Message reply = session.createTextMessage(id);
+            reply.setJMSCorrelationID(id);
+            session.createProducer(replies).send(reply);
+        }
+
+        String selector = ids.stream().map("JMSCorrelationID='%s'"::formatted).collect(Collectors.joining(" OR "));
+
+        assertThat(texts(session.createConsumer(replies, selector), 1)).containsExactly(ids.get(399));
     }
 
     @ParameterizedTest

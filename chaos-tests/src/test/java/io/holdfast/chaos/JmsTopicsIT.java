@@ -173,9 +173,31 @@ class JmsTopicsIT extends JmsServers {
         assertThatThrownBy(() -> session.createProducer(session.createTopic("t"))
                         .send(with(session, "x", "AMQ_SCHEDULED_CRON", "* * * * *")))
                 .hasMessageContaining("AMQ_SCHEDULED_CRON is not supported");
-        assertThatThrownBy(() -> session.createConsumer(session.createTopic("t"), "a = '" + "x".repeat(9_000) + "'"))
-                .hasMessageContaining("at most 8192 characters");
+        assertThatThrownBy(() -> session.createConsumer(session.createTopic("t"), "a = '" + "x".repeat(20_000) + "'"))
+                .hasMessageContaining("16384");
         send(session, session.createTopic("t"), "the connection still works");
+    }
+
+    /** Spring names a subscription after the class and the method of its listener. */
+    @ParameterizedTest
+    @MethodSource("both")
+    void shouldKeepSubscriptionsWithLongNamesApart(Target target) throws Exception {
+        Session session =
+                target.connect("?jms.clientID=" + newName() + "c".repeat(250)).createSession();
+        Topic topic = session.createTopic(newName());
+        List<String> names = List.of("é".repeat(150) + 1, "é".repeat(150) + 2);
+        for (String name : names) {
+            session.createDurableSubscriber(topic, name).close();
+        }
+
+        send(session, topic, "kept");
+
+        for (String name : names) {
+            try (MessageConsumer subscriber = session.createDurableSubscriber(topic, name)) {
+                assertThat(texts(subscriber, 1)).containsExactly("kept");
+            }
+            session.unsubscribe(name);
+        }
     }
 
     @Test

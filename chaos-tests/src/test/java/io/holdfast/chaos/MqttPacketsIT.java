@@ -113,6 +113,8 @@ class MqttPacketsIT {
 
         v4(1).send(ids.stream().map(id -> "32 'many " + id).toArray(String[]::new))
                 .expect(ids.stream().map(id -> "40 " + id).toArray(String[]::new));
+        v5(1).send(ids.stream().map(id -> "32 'many " + id + " [ ]").toArray(String[]::new))
+                .expect(ids.stream().map(id -> "40 " + id).toArray(String[]::new));
     }
 
     @Test
@@ -125,7 +127,7 @@ class MqttPacketsIT {
 
         client.send("62 0001").expect("70 0001").send("34 'unreleased 0001 [ ]").expect("50 0001");
 
-        client.send("32 'unreleased ffff [ ]").expectStart("e0 93").expectEnd();
+        client.send("34 'unreleased ffff [ ]").expectStart("e0 93").expectEnd();
     }
 
     @Test

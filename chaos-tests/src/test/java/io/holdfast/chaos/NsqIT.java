@@ -110,6 +110,19 @@ class NsqIT {
                 .containsExactly("old", "new", "new");
     }
 
+    /** The clients for Rust fail if one is missing. */
+    @Test
+    void shouldAnswerIdentifyWithAllFieldsOfNsqd() throws IOException {
+        String answer = connect(1).ask("IDENTIFY\n" + sized("{\"feature_negotiation\":true}"));
+
+        assertThat(new ObjectMapper().readTree(answer).fieldNames())
+                .toIterable()
+                .containsExactlyInAnyOrder(
+                        ("max_rdy_count version max_msg_timeout msg_timeout tls_v1 deflate deflate_level"
+                                        + " max_deflate_level snappy sample_rate auth_required output_buffer_size output_buffer_timeout")
+                                .split(" "));
+    }
+
     @Test
     void shouldRequeueWithoutALimitAndTimeOut() throws IOException {
         connect(1).publish("retry", "x");

@@ -21,6 +21,9 @@ public final class DeclaredNames {
     /** The queue group of each logged queue. */
     public static final String GROUP = "declared";
 
+    /** As in AMQP. */
+    public static final int QUEUE_BYTES_MAX = 255;
+
     /** Leaves room for the name of the dead-letter topic. */
     private static final int TOPIC_CHARACTERS_MAX =
             249 - DeadLetterTopics.name("", GROUP).length();
@@ -65,13 +68,27 @@ public final class DeclaredNames {
         return shortened(escaped(name, true, RESERVED.matcher(name).matches()), JETSTREAM_CHARACTERS_MAX);
     }
 
+    /** The name of a queue that stands for something with names of any length. One that is too long ends with a digest. */
+    public static String fitting(String whole) {
+        if (whole.getBytes(UTF_8).length <= QUEUE_BYTES_MAX) {
+            return whole;
+        }
+        String name = Truncation.cut(whole, QUEUE_BYTES_MAX);
+        while (name.getBytes(UTF_8).length > QUEUE_BYTES_MAX - DIGEST.length() - DIGEST_CHARACTERS) {
+            name = Truncation.cut(name, name.length() - 1);
+        }
+        return name + digest(whole);
+    }
+
+    private static String digest(String whole) {
+        return DIGEST + Hashing.sha256().hashString(whole, UTF_8).toString().substring(0, DIGEST_CHARACTERS);
+    }
+
     private static String shortened(String whole, int charactersMax) {
         if (whole.length() <= charactersMax) {
             return whole;
         }
-        return whole.substring(0, charactersMax - DIGEST.length() - DIGEST_CHARACTERS)
-                + DIGEST
-                + Hashing.sha256().hashString(whole, UTF_8).toString().substring(0, DIGEST_CHARACTERS);
+        return whole.substring(0, charactersMax - DIGEST.length() - DIGEST_CHARACTERS) + digest(whole);
     }
 
     /** The name of a queue, with its namespace. */

@@ -97,10 +97,14 @@ public final class MessageSelector {
         return 40 * text.length();
     }
 
-    /** @throws Refusal if the cluster has nodes that would ignore it */
+    /** @throws Refusal if the cluster has nodes that would ignore or refuse it */
     public void checkLevel(MetadataImage image) {
         if (!isAll()) {
             FeatureLevel.require(image, FeatureLevel.THIRD, "a selector");
+        }
+        int prefix = text.startsWith(Selector.CONVERTS) ? Selector.CONVERTS.length() : 0;
+        if (text.length() - prefix > Selector.FOURTH_LEVEL_CHARACTERS_MAX) {
+            FeatureLevel.require(image, FeatureLevel.FIFTH, "so long a selector");
         }
     }
 

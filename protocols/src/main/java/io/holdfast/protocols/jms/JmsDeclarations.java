@@ -9,6 +9,7 @@ import io.holdfast.node.message.BrokerSession;
 import io.holdfast.node.message.DeclaredView;
 import io.holdfast.node.message.MessageSelector;
 import io.holdfast.protocols.jms.JmsDestination.Kind;
+import io.holdfast.record.DeclaredNames;
 import io.holdfast.record.QueuePurpose;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.Binding;
@@ -40,7 +41,9 @@ public final class JmsDeclarations {
 
     /** Fails with QUEUE_LOCKED while another connection has the id. One that a library has generated is unique already. */
     public CompletableFuture<Void> claimClientId(String id) {
-        return id.isEmpty() || id.startsWith("ID:") ? DONE : declare(exclusive(CLIENT_PREFIX + id), QueuePurpose.QUEUE);
+        return id.isEmpty() || id.startsWith("ID:")
+                ? DONE
+                : declare(exclusive(DeclaredNames.fitting(CLIENT_PREFIX + id)), QueuePurpose.QUEUE);
     }
 
     private static QueueDeclaration.Builder exclusive(String name) {

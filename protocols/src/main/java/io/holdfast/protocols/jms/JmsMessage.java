@@ -32,6 +32,9 @@ public record JmsMessage(BrokerMessage stored) {
     public static final String GROUP_SEQUENCE = HeaderNames.GROUP_SEQUENCE;
     public static final int PRIORITY_DEFAULT = 4;
 
+    /** Only a message that was sent with AMQP 1.0 has this header. */
+    public static final String AMQP_SECTIONS = JmsFields.PREFIX + "amqp-sections";
+
     static final String SENDER = JmsFields.PREFIX + "sender";
     /** The history of a dead letter, as RabbitMQ writes it. */
     private static final Pattern DEATH = Pattern.compile("x-death|x-(first|last)-death-.*");

@@ -1,5 +1,7 @@
 package io.holdfast.protocols.jms;
 
+import io.holdfast.record.DeclaredNames;
+
 /**
  * A named subscription to a topic.
  *
@@ -8,6 +10,6 @@ package io.holdfast.protocols.jms;
 public record JmsSubscription(String clientId, String name, boolean isDurable, boolean isShared) {
     String queue() {
         String owner = clientId.isEmpty() ? "%" : clientId.replace("%", "%25").replace(":", "%3A");
-        return "jms-subscription:" + owner + (isDurable ? ":" : "%volatile:") + name;
+        return DeclaredNames.fitting("jms-subscription:" + owner + (isDurable ? ":" : "%volatile:") + name);
     }
 }

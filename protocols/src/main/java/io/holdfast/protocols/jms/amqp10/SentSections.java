@@ -7,7 +7,6 @@ import com.google.common.collect.Lists;
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.message.JmsFields;
 import io.holdfast.node.message.MessageProperty;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.protocols.jms.AmqpValues;
@@ -41,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /** A message as a client of AMQP 1.0 has sent it. Its body is not decoded. Methods throw a {@link Refusal}. */
 final class SentSections {
     /** A header with the sections that other headers cannot express, in Base64. */
-    static final String KEPT = JmsFields.PREFIX + "amqp-sections";
+    static final String KEPT = JmsMessage.AMQP_SECTIONS;
 
     static final String SERIALIZED = "application/x-java-serialized-object";
     static final Symbol TO_KIND = Symbol.valueOf("x-opt-jms-dest");

@@ -184,12 +184,13 @@ final class OpenWireMessages {
 
     /**
      * A client with {@code failover:} rejects a message whose id it has had from the same destination. That is right for a repeated send,
-     * but not for the dead letters of two queues that had the same message.
+     * but not for the dead letters of two queues that had the same message, nor for one that AMQP 1.0 forwards with its id.
      */
     private static MessageId id(JmsMessage stored, MessageId fallback) {
         String text = field(stored.text(MessageProperty.MESSAGE_ID));
         if (text != null
                 && !stored.stored().headers().containsKey("x-death")
+                && !stored.stored().headers().containsKey(JmsMessage.AMQP_SECTIONS)
                 && OWN_ID.matcher(text).matches()) {
             MessageId own = new MessageId(text);
             own.setBrokerSequenceId(fallback.getBrokerSequenceId());

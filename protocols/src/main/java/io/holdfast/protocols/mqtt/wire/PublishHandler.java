@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Handles the messages that one MQTT client publishes. On the event loop. */
 final class PublishHandler {
-    /** The receive maximum of a node. A client of an older version is not told, and waits instead. */
+    /** The receive maximum of a node. As in Mosquitto, only QoS 2 of version 5 can exceed it. Other messages wait, because MQTT.js ignores it. */
     static final int IN_FLIGHT_MAX = 1_024;
 
     private final MqttContext context;
@@ -23,7 +23,6 @@ final class PublishHandler {
 
     // Only in version 5.
     private final Set<Integer> uncompleted = new HashSet<>();
-    private int unacknowledged;
 
     PublishHandler(MqttContext context) {
         this.context = context;
@@ -65,15 +64,11 @@ final class PublishHandler {
     }
 
     private void begin(Qos qos, int packetId) {
-        if (qos == Qos.AT_MOST_ONCE || !context.replies.isV5()) {
+        if (qos != Qos.EXACTLY_ONCE || !context.replies.isV5()) {
             return;
         }
-        if (qos == Qos.EXACTLY_ONCE) {
-            uncompleted.add(packetId);
-        } else {
-            unacknowledged++;
-        }
-        if (unacknowledged + uncompleted.size() > IN_FLIGHT_MAX) {
+        uncompleted.add(packetId);
+        if (uncompleted.size() > IN_FLIGHT_MAX) {
             throw new MqttError(
                     ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
                     "wait for answers: at most " + IN_FLIGHT_MAX + " messages may be in flight");
@@ -98,7 +93,6 @@ final class PublishHandler {
 
     private void answer(Qos qos, int packetId, ReasonCode code, @Nullable String problem) {
         if (qos == Qos.AT_LEAST_ONCE) {
-            unacknowledged = Math.max(0, unacknowledged - 1);
             context.send(context.replies.step(MqttMessageType.PUBACK, packetId, code, problem));
             return;
         }

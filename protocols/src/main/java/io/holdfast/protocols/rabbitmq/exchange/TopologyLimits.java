@@ -16,7 +16,7 @@ import java.util.Map;
 
 /** Limits the size and the number of AMQP declarations. Each method throws a {@link Refusal}. Concurrent requests can pass a count by a few. */
 final class TopologyLimits {
-    static final int NAME_BYTES_MAX = 255;
+    static final int NAME_BYTES_MAX = DeclaredNames.QUEUE_BYTES_MAX;
     static final int NAMESPACES_MAX = 1_000;
     static final int LOGGED_QUEUES_MAX = 10_000;
     static final int ROW_BYTES_MAX = 16 << 10;
