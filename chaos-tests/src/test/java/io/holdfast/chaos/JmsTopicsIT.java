@@ -209,12 +209,10 @@ class JmsTopicsIT extends JmsServers {
                 target.connect("?jms.prefetchPolicy.all=0").createSession().createConsumer(topic);
         String third = "x".repeat(TEMPORARY_QUEUE_BYTES / 3);
 
-        send(session, topic, "a" + third, "b" + third);
+        send(session, topic, "a" + third, "b" + third, "c" + third);
 
-        for (String text : List.of(third, third.repeat(4))) {
-            assertThatThrownBy(() -> send(session, topic, text)).isInstanceOf(ResourceAllocationException.class);
-        }
-        assertThat(texts(hanging, 2)).map(text -> text.charAt(0)).containsExactly('a', 'b');
+        assertThatThrownBy(() -> send(session, topic, third)).isInstanceOf(ResourceAllocationException.class);
+        assertThat(texts(hanging, 3)).map(text -> text.charAt(0)).containsExactly('a', 'b', 'c');
     }
 
     @ParameterizedTest

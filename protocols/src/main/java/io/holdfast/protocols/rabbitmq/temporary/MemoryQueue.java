@@ -108,7 +108,8 @@ final class MemoryQueue implements QueueAccess {
     public CompletableFuture<Boolean> add(BrokerMessage message, Duration delay) {
         return step(now -> {
             boolean isKept = keeps.test(message) && !(isStuck && contents.ready() >= KEPT_WHILE_STUCK);
-            if (!contents.add(message, delay, isKept, now)) {
+            // Publishers learn late that they must wait. What they have sent until then must not be refused.
+            if (!contents.add(message, delay, isKept, isKept && !isStuck, now)) {
                 return FULL;
             }
             if (isKept && memory.isFillingWithKept()) {

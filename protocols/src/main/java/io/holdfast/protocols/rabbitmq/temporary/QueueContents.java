@@ -48,14 +48,15 @@ final class QueueContents {
      * False if the queue has reached a limit of its declaration.
      *
      * @param isKept see {@link QueuedMessage#isKept}
+     * @param mayExceed whether the message may exceed the memory of one queue
      * @throws Refusal OVERLOADED if no memory is left; RECORD_TOO_LARGE if the message would not fit even into an empty queue; TOPIC_FULL
      *     instead of both for a kept message
      */
-    boolean add(BrokerMessage message, Duration delay, boolean isKept, long now) {
+    boolean add(BrokerMessage message, Duration delay, boolean isKept, boolean mayExceed, long now) {
         long expiry = expiry(message, now); // it can refuse the message, and so precedes all changes
         QueuedMessage entry = new QueuedMessage(message, priority(message), memory.mayShare(), isKept);
         boolean mayEvict = dropsOldest && deadLetters.takesEvicted();
-        while (!memory.take(entry)) {
+        while (!memory.take(entry, mayExceed)) {
             if (memory.neverFits(entry)) {
                 throw Refusal.of(
                         isKept ? ErrorReason.ERROR_REASON_TOPIC_FULL : ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,

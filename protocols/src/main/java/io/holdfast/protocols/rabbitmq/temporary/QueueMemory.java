@@ -109,9 +109,13 @@ final class QueueMemory {
             return mayShare.getAsBoolean();
         }
 
-        /** One thread at a time. Counts and reports a refusal. */
-        boolean take(QueuedMessage entry) {
-            if (excess(entry) > 0) {
+        /**
+         * One thread at a time. Counts and reports a refusal.
+         *
+         * @param mayExceed whether only the limit of the node applies
+         */
+        boolean take(QueuedMessage entry, boolean mayExceed) {
+            if (!mayExceed && excess(entry) > 0) {
                 refused(Setting.TEMPORARY_QUEUE_MEMORY);
                 return false;
             }

@@ -276,15 +276,24 @@ class MemoryQueueTest {
     void shouldEvictOnlyTheMessagesThatAreNotPersistent() {
         MemoryQueue queue = node.queue("subscriber", OF_SUBSCRIBER);
         assertThat(queue.add(persistent("first"), Duration.ZERO)).isCompletedWithValue(true);
+
         add(queue, Collections.nCopies(50, LARGE).toArray(String[]::new));
 
-        List<CompletableFuture<Boolean>> adds = IntStream.range(0, 42)
+        assertThat(queue.counts(false).join().getReady()).isLessThan(50);
+        assertThat(queue.get().join().orElseThrow().message()).isEqualTo(persistent("first"));
+    }
+
+    @Test
+    void shouldTakePersistentMessagesBeyondItsLimitUntilItsSubscriberIsStuck() {
+        MemoryQueue queue = node.queue("subscriber", OF_SUBSCRIBER);
+        List<CompletableFuture<Boolean>> adds = IntStream.range(0, 45)
                 .mapToObj(i -> queue.add(persistent(LARGE), Duration.ZERO))
                 .toList();
 
-        assertThat(adds.get(0)).isCompletedWithValue(true);
-        assertThat(adds).filteredOn(CompletableFuture::isCompletedExceptionally).containsExactly(adds.get(41));
-        assertThat(queue.get().join().orElseThrow().message()).isEqualTo(persistent("first"));
+        node.clock.passMillis(10_000);
+
+        assertThat(adds).allMatch(CompletableFuture::join);
+        assertThat(queue.add(persistent(LARGE), Duration.ZERO)).isCompletedExceptionally();
         assertThat(node.deadLetters).isEmpty();
     }
 
