@@ -235,6 +235,25 @@ class PulsarIT {
         assertThat(consume(witness, 1)).containsExactly("order 42");
     }
 
+    @Test
+    void shouldKeepASeekingConsumerUntilTheAnswerAndCallItBackToTheSameNode() throws Exception {
+        send("sought", "a");
+        try (PulsarSocket socket = new PulsarSocket(cluster.pulsarAddress(2), PATIENCE)) {
+            PulsarCommand seek = PulsarCommand.of(Type.SEEK);
+            seek.command()
+                    .setSeek()
+                    .setRequestId(1)
+                    .setConsumerId(socket.subscribe("sought", "s"))
+                    .setMessagePublishTime(1);
+
+            PulsarCommand notice = socket.ask(seek).expect(Type.CLOSE_CONSUMER);
+
+            assertThat(notice.command().getCloseConsumer().getAssignedBrokerServiceUrl())
+                    .isEqualTo(url(2));
+            socket.next().expect(Type.SUCCESS);
+        }
+    }
+
     private static String url(int node) {
         return "pulsar://" + cluster.pulsarAddress(node);
     }

@@ -52,6 +52,7 @@ final class PulsarConsumer {
     /** The client returns a permit for each chunk, although only the whole message has spent one. */
     private int chunkPermits;
 
+    private CompletableFuture<?> sought = CompletableFuture.allOf();
     private @Nullable MessageSource source;
     private Runnable onClose = () -> {};
     private @Nullable CompletableFuture<?> closed;
@@ -209,13 +210,13 @@ final class PulsarConsumer {
         Start to = request.hasMessageId() ? startAt(request.getMessageId()) : startAt(request.getMessagePublishTime());
         CommandCloseConsumer notice = new CommandCloseConsumer();
         GatewayContext core = session.gateway().core;
-        if (core.catalog().nodes().size()
-                > 1) { // a lookup could name another node, which does not know the position of a reader
+        if (core.catalog().nodes().size() > 1) { // a lookup could name another node, which does not know the target
             String own = core.config().advertised().gateways().get(PulsarGateway.NAME);
             notice.setAssignedBrokerServiceUrl("pulsar://" + own).setAssignedBrokerServiceUrlTls("pulsar+ssl://" + own);
         }
         boolean mayMeanBatch = to.hasOffset() && request.getMessageId().getAckSetsCount() == 0;
-        return source().seek(to, mayMeanBatch).thenComposeAsync(ok -> disconnect(notice), loop);
+        sought = source().seek(to, mayMeanBatch).thenComposeAsync(ok -> disconnect(notice), loop);
+        return sought;
     }
 
     /** The offset can be outside the log. In a seek, the first bit of {@code ack_set} is the index in a producer's batch. */
@@ -277,7 +278,11 @@ final class PulsarConsumer {
 
     /** Closes it, and then makes the client subscribe again. That request tells the client if its topic or its permission is gone. */
     CompletableFuture<?> disconnect() {
-        return disconnect(new CommandCloseConsumer());
+        // A seek ends its consumer early. If the client subscribed before the seek's answer, it would drop the first
+        // messages.
+        return sought.isDone()
+                ? disconnect(new CommandCloseConsumer())
+                : sought.exceptionally(failure -> null).thenComposeAsync(ok -> disconnect(), loop);
     }
 
     private CompletableFuture<?> disconnect(CommandCloseConsumer details) {
