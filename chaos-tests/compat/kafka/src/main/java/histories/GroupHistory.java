@@ -39,6 +39,7 @@ final class GroupHistory implements AutoCloseable {
                     "partition.assignment.strategy",
                     CooperativeStickyAssignor.class.getName()));
     private static final int NAMES = 4;
+    private static final int POLLS_PER_QUESTION = 5;
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private final Random random;
@@ -188,7 +189,9 @@ final class GroupHistory implements AutoCloseable {
             if (System.nanoTime() - deadline > 0) {
                 throw new IllegalStateException(group + " does not settle: " + Outcomes.of(this::describe));
             }
-            members.values().forEach(member -> read.addAll(member.poll()));
+            for (int polls = 0; polls < POLLS_PER_QUESTION; polls++) {
+                members.values().forEach(member -> read.addAll(member.poll()));
+            }
         } while (!isSettled());
         Set<String> events = new TreeSet<>();
         members.values().forEach(member -> events.addAll(member.takeEvents()));

@@ -20,13 +20,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.MemberToRemove;
+import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
+import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
 import org.apache.kafka.common.errors.InvalidRegularExpression;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -132,6 +137,52 @@ class KafkaGroupsIT extends KafkaCluster {
             client.consumerGroups().seek("seekers", List.of(new SeekTarget("sought", null, Position.offset(7))));
             assertThat(poll(consumer, 3)).containsExactlyElementsOf(values(10).subList(7, 10));
         }
+    }
+
+    /** The owner does not poll, so it cannot give up a partition. */
+    @Test
+    void shouldDescribeARebalanceAndRemoveAnInstance() throws Exception {
+        client.topics().create("instances", 2, 3);
+        send("instances", 1);
+        try (Admin admin = Admin.create(settings(Map.of()));
+                KafkaConsumer<String, String> second = member("instances")) {
+            try (KafkaConsumer<String, String> owner = consumer(Map.of(
+                    "group.id", "instances",
+                    "group.protocol", "consumer",
+                    "group.instance.id", "first",
+                    "enable.auto.commit", false,
+                    "auto.offset.reset", "earliest"))) {
+                owner.subscribe(List.of("instances"));
+                poll(owner, 1);
+                assertThat(state(admin, "instances")).isEqualTo(GroupState.STABLE);
+                second.subscribe(List.of("instances"));
+                TestCluster.await(
+                        "the rebalance",
+                        TestCluster.PATIENCE,
+                        () -> second.poll(POLL).isEmpty() && state(admin, "instances") == GroupState.RECONCILING);
+            }
+            assertThat(client.consumerGroups().describe("instances").members()).hasSize(2);
+
+            RemoveMembersFromConsumerGroupOptions first =
+                    new RemoveMembersFromConsumerGroupOptions(List.of(new MemberToRemove("first")));
+            admin.removeMembersFromConsumerGroup("instances", first).all().get();
+
+            assertThat(client.consumerGroups().describe("instances").members()).hasSize(1);
+            assertThatThrownBy(() -> admin.removeMembersFromConsumerGroup("instances", first)
+                            .all()
+                            .get())
+                    .hasRootCauseInstanceOf(UnknownMemberIdException.class);
+        }
+    }
+
+    private static GroupState state(Admin admin, String group) {
+        return admin.describeConsumerGroups(List.of(group))
+                .all()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join()
+                .get(group)
+                .groupState();
     }
 
     @Test

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 /** Shows the members of groups and their partitions. Any thread. */
 public final class KafkaGroupViews {
     private static final String DEAD = "Dead";
+    private static final String RECONCILING = "Reconciling";
     private static final String ASSIGNOR = "uniform";
     private static final ClientProgram UNKNOWN = new ClientProgram("", "");
     /** From this version on, a group that does not exist is an error. */
@@ -212,13 +214,24 @@ public final class KafkaGroupViews {
             if (withOperations) {
                 group.setAuthorizedOperations(permissions.operations(context, ResourceType.RESOURCE_TYPE_GROUP, name));
             }
-            return group.setGroupState(
-                            found.getGroup().getMembers() > 0 ? KafkaGroupAdmin.STABLE : KafkaGroupAdmin.EMPTY)
+            return group.setGroupState(state(found))
                     .setAssignorName(ASSIGNOR)
                     .setMembers(found.getMembersList().stream()
                             .map(member -> newMember(member, found))
                             .toList());
         });
+    }
+
+    /** A partition that is kept for a member who is away does not move. */
+    private static String state(DescribeConsumerGroupResponse group) {
+        Set<String> present = group.getMembersList().stream()
+                .filter(member -> !member.getAway())
+                .map(ConsumerGroupMember::getMemberId)
+                .collect(Collectors.toSet());
+        if (group.getPartitionsList().stream().anyMatch(one -> present.contains(one.getNextMemberId()))) {
+            return RECONCILING;
+        }
+        return group.getGroup().getMembers() > 0 ? KafkaGroupAdmin.STABLE : KafkaGroupAdmin.EMPTY;
     }
 
     private ConsumerGroupDescribeResponseData.Member newMember(

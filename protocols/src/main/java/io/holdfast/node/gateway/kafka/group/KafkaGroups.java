@@ -6,15 +6,20 @@ import io.holdfast.node.gateway.kafka.group.ClassicMember.Joining;
 import io.holdfast.node.gateway.kafka.wire.ClientProgram;
 import io.holdfast.node.gateway.kafka.wire.FindCoordinatorResponses;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.GatewayGroups;
 import io.holdfast.protocols.kafka.GatewayGroups.Interest;
 import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.MemberMemory;
 import io.holdfast.protocols.kafka.StoredGeneration.Protocol;
+import io.holdfast.v1.ConsumerGroupMember;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.ErrorReason;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -28,6 +33,7 @@ import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupResponseData.MemberResponse;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -240,10 +246,47 @@ public final class KafkaGroups {
         if (refusal != KafkaErrors.NONE) {
             return CompletableFuture.completedFuture(new LeaveGroupResponseData().setErrorCode(refusal));
         }
+        String name = request.groupId();
+        CompletableFuture<LeaveGroupResponseData> answer = version >= SEVERAL_MEMBERS
+                        && !coordinated.storedMembers(name).isEmpty()
+                ? removeStored(context, request)
+                : groups.change(name, group -> CompletableFuture.completedFuture(leave(group, request, version)));
         // Clients look for the coordinator only after an error of the whole request.
-        return groups.change(
-                        request.groupId(), group -> CompletableFuture.completedFuture(leave(group, request, version)))
-                .exceptionally(failure -> new LeaveGroupResponseData().setErrorCode(KafkaErrors.ofGroup(failure)));
+        return answer.exceptionally(failure -> new LeaveGroupResponseData().setErrorCode(KafkaErrors.ofGroup(failure)));
+    }
+
+    /** Operators remove the members of the newer protocol with the same request. */
+    private CompletableFuture<LeaveGroupResponseData> removeStored(
+            RequestContext context, LeaveGroupRequestData request) {
+        return coordinated.describe(context, request.groupId()).thenCompose(group -> {
+            Map<String, String> byInstance = new HashMap<>();
+            Set<String> ids = new HashSet<>();
+            for (ConsumerGroupMember member : group.getMembersList()) {
+                ids.add(member.getMemberId());
+                if (!member.getInstanceId().isEmpty()) {
+                    byInstance.put(member.getInstanceId(), member.getMemberId());
+                }
+            }
+            LeaveGroupResponseData response = new LeaveGroupResponseData();
+            List<CompletableFuture<Void>> removals = new ArrayList<>();
+            for (MemberIdentity one : request.members()) {
+                String id =
+                        one.memberId().isEmpty() ? byInstance.getOrDefault(one.groupInstanceId(), "") : one.memberId();
+                boolean isKnown = ids.remove(id);
+                if (isKnown) {
+                    removals.add(coordinated.leave(context, request.groupId(), id, false));
+                }
+                response.members().add(left(one, isKnown ? KafkaErrors.NONE : KafkaErrors.UNKNOWN_MEMBER_ID));
+            }
+            return GrpcFutures.all(removals).thenApply(ok -> response);
+        });
+    }
+
+    private static MemberResponse left(MemberIdentity member, short error) {
+        return new MemberResponse()
+                .setMemberId(member.memberId())
+                .setGroupInstanceId(member.groupInstanceId())
+                .setErrorCode(error);
     }
 
     private static LeaveGroupResponseData leave(ClassicGroup group, LeaveGroupRequestData request, short version) {
@@ -253,11 +296,8 @@ public final class KafkaGroups {
             return response.setErrorCode(group.leave(request.memberId(), null, now));
         }
         request.members()
-                .forEach(one -> response.members()
-                        .add(new MemberResponse()
-                                .setMemberId(one.memberId())
-                                .setGroupInstanceId(one.groupInstanceId())
-                                .setErrorCode(group.leave(one.memberId(), one.groupInstanceId(), now))));
+                .forEach(one ->
+                        response.members().add(left(one, group.leave(one.memberId(), one.groupInstanceId(), now))));
         return response;
     }
 
