@@ -5,7 +5,9 @@ import com.google.common.collect.SetMultimap;
 import io.holdfast.node.gateway.Catalog;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The topics that the consumers of one connection subscribe to, and that do not exist yet. Without a call, a consumer would find a new topic
@@ -18,7 +20,7 @@ final class AwaitedTopics {
     private final Catalog catalog;
     private final Consumer<String> rebalance;
     private final SetMultimap<String, String> byGroup = HashMultimap.create();
-    private boolean isCheckDue;
+    private @Nullable Future<?> nextCheck;
 
     /** @param rebalance tells the member of a group to divide the queues again */
     AwaitedTopics(RocketMqSession session, Catalog catalog, Consumer<String> rebalance) {
@@ -35,15 +37,14 @@ final class AwaitedTopics {
     }
 
     private void checkLater() {
-        if (!isCheckDue && !byGroup.isEmpty()) {
-            isCheckDue = true;
-            session.connection().after(PERIOD, this::check);
+        if (nextCheck == null && !byGroup.isEmpty()) {
+            nextCheck = session.connection().schedule(PERIOD, this::check);
         }
     }
 
     /** The first rebalance only fetches the route. */
     private void check() {
-        isCheckDue = false;
+        nextCheck = null;
         for (String group : Set.copyOf(byGroup.keySet())) {
             if (byGroup.get(group).removeIf(this::exists)) {
                 rebalance.accept(group);
