@@ -139,7 +139,7 @@ class SchemaCommandsTest {
         output(schema, "schema register " + topic + " - --format " + format);
 
         output(
-                "id;code;price;paid;tags\r\n 1 ;007;1.234,5;TRUE;[1,2]\r\n2.0;;;no;[]\r\n",
+                "ID;code;Price;paid;tags\r\n 1 ;007;1.234,5;TRUE;[1,2]\r\n2.0;;;no;[]\r\n",
                 "produce " + topic + " -i csv --schema " + topic);
 
         assertThat(output("", "consume " + topic + " --decode").lines())

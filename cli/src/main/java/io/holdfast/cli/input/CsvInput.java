@@ -40,6 +40,8 @@ public final class CsvInput implements RecordInput {
 
     private final CsvCells typed;
     /** Of each column. */
+    private final List<String> fields;
+
     private final List<Set<FieldKind>> kinds;
 
     private boolean hasWarned;
@@ -72,8 +74,10 @@ public final class CsvInput implements RecordInput {
         keyColumn = options.keyColumn == null || names.isEmpty() ? -1 : column(names, options.keyColumn);
         typed = new CsvCells(options.decimalMark, rows.separator());
         InputEncoder schema = to.encoders().value();
-        kinds = names.stream()
-                .map(column -> schema == null ? Set.of(FieldKind.TEXT) : schema.kinds(column))
+        fields = schema == null ? names : names.stream().map(schema::field).toList();
+        checkUnique(fields);
+        kinds = fields.stream()
+                .map(field -> schema == null ? Set.of(FieldKind.TEXT) : schema.kinds(field))
                 .toList();
     }
 
@@ -185,8 +189,8 @@ public final class CsvInput implements RecordInput {
         ObjectNode value = JsonNodeFactory.instance.objectNode();
         for (int i = 0; i < cells.size(); i++) {
             if (hasName(i)) {
-                String column = names.get(i);
-                typed.value(column, cells.get(i), kinds.get(i)).ifPresent(one -> value.set(column, one));
+                String field = fields.get(i);
+                typed.value(names.get(i), cells.get(i), kinds.get(i)).ifPresent(one -> value.set(field, one));
             } else if (!cells.get(i).isEmpty()) {
                 throw new IllegalArgumentException(
                         "column " + (i + 1) + " has a value, but its name in the header is empty");
@@ -210,9 +214,10 @@ public final class CsvInput implements RecordInput {
         Set<FieldKind> whole = schema.kinds(null);
         boolean isField =
                 whole.contains(FieldKind.STRUCTURE) && !whole.contains(FieldKind.TEXT) && !cell.startsWith("{");
-        JsonNode value = typed.value(column, cell, isField ? schema.kinds(column) : whole)
-                .orElse(TextNode.valueOf(cell));
-        return (isField ? JsonNodeFactory.instance.objectNode().<JsonNode>set(column, value) : value).toString();
+        String field = schema.field(column);
+        JsonNode value =
+                typed.value(column, cell, isField ? schema.kinds(field) : whole).orElse(TextNode.valueOf(cell));
+        return (isField ? JsonNodeFactory.instance.objectNode().<JsonNode>set(field, value) : value).toString();
     }
 
     private static boolean isKey(InputEncoder schema, String json) {

@@ -9,6 +9,9 @@ public interface InputEncoder {
     /** @throws IllegalArgumentException if the JSON does not match */
     byte[] encode(String json);
 
+    /** The field that has the name of a column, perhaps in another case. Otherwise that name. */
+    String field(String column);
+
     /** @param field null for the whole key or value */
     Set<FieldKind> kinds(@Nullable String field);
 }

@@ -8,7 +8,9 @@ import io.holdfast.client.SchemaAdmin;
 import io.holdfast.client.SchemaFormat;
 import io.holdfast.node.schema.format.FieldKind;
 import io.holdfast.node.schema.format.SchemaException;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -86,9 +88,22 @@ public final class EncodeOptions {
         }
 
         @Override
+        public String field(String column) {
+            List<String> alike = ask(() -> schema.parsed().fieldNames(message)).stream()
+                    .filter(column::equalsIgnoreCase)
+                    .distinct()
+                    .toList();
+            return alike.size() == 1 ? alike.get(0) : column;
+        }
+
+        @Override
         public Set<FieldKind> kinds(@Nullable String field) {
+            return ask(() -> schema.parsed().kinds(field, message));
+        }
+
+        private static <T> T ask(Supplier<T> question) {
             try {
-                return schema.parsed().kinds(field, message);
+                return question.get();
             } catch (SchemaException e) {
                 throw new IllegalArgumentException(e.getMessage(), e);
             }

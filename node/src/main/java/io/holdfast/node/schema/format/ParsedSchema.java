@@ -47,6 +47,11 @@ public interface ParsedSchema {
      */
     byte[] encode(String json, String messageName);
 
+    /** The declared fields at the top level. */
+    default List<String> fieldNames(String messageName) {
+        return List.of();
+    }
+
     /**
      * What {@link #encode} takes for a field at the top level. Empty for an unknown field.
      *

@@ -117,6 +117,15 @@ public final class AvroSchema implements ParsedSchema {
     }
 
     @Override
+    public List<String> fieldNames(String messageName) {
+        return branches(types.root())
+                .filter(root -> root.getType() == Schema.Type.RECORD)
+                .flatMap(root -> root.getFields().stream())
+                .map(Schema.Field::name)
+                .toList();
+    }
+
+    @Override
     public Set<FieldKind> kinds(@Nullable String field, String messageName) {
         return branches(types.root())
                 .flatMap(root -> field == null ? Stream.of(root) : member(root, field))

@@ -90,6 +90,14 @@ public final class JsonSchema implements ParsedSchema {
     }
 
     @Override
+    public List<String> fieldNames(String messageName) {
+        return bundle.withParts(bundle.root()).stream()
+                .flatMap(part -> part.path("properties").propertyStream())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    @Override
     public Set<FieldKind> kinds(@Nullable String field, String messageName) {
         return new JsonKinds(bundle).of(field);
     }

@@ -110,6 +110,13 @@ public final class ProtobufSchema implements ParsedSchema {
     }
 
     @Override
+    public List<String> fieldNames(String messageName) {
+        return message(messageName).getFields().stream()
+                .map(FieldDescriptor::getName)
+                .toList();
+    }
+
+    @Override
     public Set<FieldKind> kinds(@Nullable String field, String messageName) {
         return field == null
                 ? Set.of(FieldKind.STRUCTURE)
