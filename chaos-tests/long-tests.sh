@@ -15,7 +15,7 @@ cd "$root"
 # These would choose another server, another engine or fewer tests.
 unset AMQP_URL MQTT_PORT NATS_SERVER STOMP_PORT SERVER NODES VERSIONS HOLDFAST_PARTITIONS_ENGINE
 
-steps="amqp mqtt stomp nats librdkafka kafka serializers rocketmq rocketmq-e2e pulsar pulsar-suite fuzz docker chart packages systemd spring-boot machines long-forms search life soak-ratis soak-shared"
+steps="amqp mqtt stomp nats librdkafka kafka serializers rocketmq rocketmq-e2e pulsar pulsar-suite histories fuzz docker chart packages systemd spring-boot machines long-forms search life soak-ratis soak-shared"
 changes=$({ git diff --binary HEAD; git ls-files --others --exclude-standard | git hash-object --stdin-paths; } | cksum)
 results=chaos-runs/long-tests-$(git rev-parse --short=12 HEAD)-${changes%% *}
 
@@ -67,6 +67,10 @@ describe() {
       source=$sources/pulsar-client-python
       need "the folder $source, as chaos-tests/compat/pulsar/suite.sh describes" test -d "$source"
       need_pulsar_client ;;
+    histories)
+      about="random histories on Kafka, Pulsar and RocketMQ, and on Holdfast"
+      need_namespaces
+      need "the packages curl and iproute2" which curl ip ;;
     fuzz) about="Jazzer on the parsers" ;;
     docker)
       about="the image, with the test library"
@@ -135,6 +139,7 @@ execute() {
     rocketmq-e2e) chaos-tests/compat/rocketmq/suite.sh "$source" ;;
     pulsar) SERVER=pulsar chaos-tests/compat/pulsar/programs.sh && chaos-tests/compat/pulsar/programs.sh ;;
     pulsar-suite) chaos-tests/compat/pulsar/suite.sh "$source" ;;
+    histories) histories ;;
     fuzz) ./mvnw -pl protocols -am -Pfuzz test -DskipTests ;;
     docker)
       deploy/build-image.sh && maven_tests -pl testing -am test -Dholdfast.image=holdfast/node:local \
@@ -149,6 +154,14 @@ execute() {
     long-forms) maven_tests verify -Pslow -Dholdfast.node-jvm= ;;
     soak-*) soak "${1#soak-}" ;;
   esac
+}
+
+histories() {
+  status=0
+  for script in chaos-tests/compat/*/histories.sh; do
+    "$script" 1 6 || status=1
+  done
+  return $status
 }
 
 # Builds the release, unless an earlier step has built it from the same files.

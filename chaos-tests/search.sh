@@ -9,7 +9,7 @@ set -eu
 cd "$(dirname "$0")/.."
 unset HOLDFAST_PARTITIONS_ENGINE
 
-all_kinds="simulations copies scenario cluster"
+all_kinds="simulations copies scenario cluster histories"
 folder=chaos-runs/search-$(date +%Y%m%d-%H%M%S)
 
 usage() {
@@ -32,6 +32,7 @@ choose() {
     simulations) seeded '*Test.java' | paste -s -d , ;;
     copies) echo CopiesIT ;;
     scenario) ./holdfast chaos list | sed -n 's/^\([a-z][^ ]*\) .*/\1/p' | one_line ;;
+    histories) printf '%s\n' chaos-tests/compat/*/histories.sh | one_line ;;
     cluster) seeded '*IT.java' | grep -vx -e CopiesIT -e ChaosIT | one_line ;;
   esac
 }
@@ -44,6 +45,7 @@ command_for() {
   case $kind in
     simulations) echo "$maven test -Dtest=$1" ;;
     scenario) echo "./holdfast chaos run --scenario $1 --minutes 0.5 --seed $seed" ;;
+    histories) echo "$1 $seed" ;;
     *) echo "$maven -pl chaos-tests -am verify -Dtest=none -Dit.test=$1" ;;
   esac
 }
@@ -81,6 +83,16 @@ run_scenario() {
   fi
 }
 
+# Sets "verdict". Keeps the transcripts and logs of both servers.
+run_histories() {
+  if ! unshare --net true 2> /dev/null; then
+    verdict=incomplete
+  elif ! sh -c "$(command_for "$subject")" > "$own/console.txt" 2>&1; then
+    verdict=FAILED
+    cp -R "${subject%/*}"/target/histories-on-* "$own" || true
+  fi
+}
+
 trial() {
   seed=$(($(od -A n -N 4 -t u4 /dev/urandom) % 1000000000))
   subject=$(choose)
@@ -90,6 +102,7 @@ trial() {
   verdict=passed
   case $kind in
     scenario) run_scenario ;;
+    histories) run_histories ;;
     *) run_classes ;;
   esac < /dev/null
   shown=$subject
