@@ -134,40 +134,66 @@ class FixtureWriterTest {
     @ParameterizedTest
     @ValueSource(strings = {"ratis", "shared"})
     void writeReleased(String engine) throws Exception {
+        writeAroundACheckpoint(
+                engine,
+                "released",
+                (client, host) -> {
+                    release(client, host).writeFirst();
+                    new StoredLevel4(client, host).writeFirst();
+                },
+                (client, host) -> {
+                    new StoredLevel4(client, host).writeSecond();
+                    release(client, host).writeSecond();
+                });
+    }
+
+    private static StoredRelease release(HoldfastClient client, String host) {
+        return new StoredRelease(new StoredState(client.cluster().describe().featureLevel(), client, host + ":9092"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void writeLevel5(String engine) throws Exception {
+        writeAroundACheckpoint(
+                engine,
+                "additions",
+                (client, host) -> new StoredLevel5(client, host + ":9092").writeFirst(),
+                (client, host) -> new StoredLevel5(client, host + ":9092").writeSecond());
+    }
+
+    private interface Step {
+        void write(HoldfastClient client, String host) throws Exception;
+    }
+
+    private void writeAroundACheckpoint(String engine, String name, Step first, Step second) throws Exception {
         LocalCluster cluster = LocalCluster.createOnFreePorts(
-                folder.resolve("released"),
-                1,
-                List.of("partitions.engine: " + engine, "partitions.hibernate-after: 0s"));
+                folder.resolve(name), 1, List.of("partitions.engine: " + engine, "partitions.hibernate-after: 0s"));
         cluster.setClassPath(classPath);
         LocalNode node = cluster.node(1);
-        node.setLauncher(List.of(), releasedVariables("2s"));
+        node.setLauncher(List.of(), variables("2s"));
         try {
             cluster.start(PATIENCE);
             try (HoldfastClient client = HoldfastClient.connect(node.address())) {
                 int level = client.cluster().describe().featureLevel();
-                StoredLevel4 level4 = new StoredLevel4(client, node.host());
-                StoredRelease release = new StoredRelease(new StoredState(level, client, node.host() + ":9092"));
-                release.writeFirst();
-                level4.writeFirst();
+                first.write(client, node.host());
                 Thread.sleep(10_000); // the shared engine writes checkpoints at their interval, but not at a stop
                 node.stop(PATIENCE);
-                node.setLauncher(List.of(), releasedVariables("1h"));
+                node.setLauncher(List.of(), variables("1h"));
                 cluster.start(PATIENCE);
-                level4.writeSecond();
-                release.writeSecond();
+                second.write(client, node.host());
                 Path fixtures = Path.of("src/test/resources/level-" + level);
                 if (engine.equals("ratis")) {
-                    zip(backUp(node), fixtures.resolve("released-backup.zip"));
+                    zip(backUp(node), fixtures.resolve(name + "-backup.zip"));
                 }
                 node.kill();
-                zip(node.dataDirectory(), fixtures.resolve(engine + "-released.zip"));
+                zip(node.dataDirectory(), fixtures.resolve(engine + "-" + name + ".zip"));
             }
         } finally {
             cluster.kill();
         }
     }
 
-    private static Map<String, String> releasedVariables(String checkpointInterval) {
+    private static Map<String, String> variables(String checkpointInterval) {
         Map<String, String> variables = new HashMap<>(StoredLevel4.PORTS);
         variables.put("HOLDFAST_LISTEN_KAFKA_PORT", "9092");
         variables.put("HOLDFAST_RAFT_CHECKPOINT_INTERVAL", checkpointInterval);

@@ -673,6 +673,28 @@ class FixturesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void shouldOpenWhatLevel5Adds(String engine) throws Exception {
+        try (Node node = OneNode.start(unzip(5, engine + "-additions"), host, KAFKA, "partitions.engine=" + engine);
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            StoredLevel5 level5 = new StoredLevel5(client, host + ":9092");
+            level5.assertKept();
+            level5.assertMembersIdsAndDiscard();
+        }
+    }
+
+    @Test
+    void shouldRestoreWhatLevel5Adds() throws Exception {
+        Path backup = unzip(5, "additions-backup");
+
+        try (Node node = OneNode.start(folder.resolve("data"), host);
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
+            new StoredLevel5(client, host + ":9092").assertKept();
+        }
+    }
+
     private Node startForLevel4(Path data, String engine) throws IOException, InterruptedException {
         return OneNode.start(
                 data,
