@@ -263,10 +263,20 @@ class TransactionTableTest {
                     restart();
                 }
             }
-            assertThat(names(replica.table()))
+            replica.checkpoint(1, 0);
+            TableReplica<TransactionTable> receiver =
+                    new TableReplica<>(tables, GroupId.ofPartition(2 * seed + 3, 6), TransactionTable.TYPE);
+            TableReplica<TransactionTable>.Copy copy = replica.copyTo(receiver);
+            copy.read();
+            while (!copy.isSent()) {
+                copy.send(1_000);
+            }
+            copy.adopt();
+            assertThat(names(receiver.table()))
                     .hasSizeGreaterThan(2_000)
                     .isSorted()
                     .doesNotHaveDuplicates()
+                    .isEqualTo(names(replica.table()))
                     .isEqualTo(names(never.table()));
         }
     }
