@@ -193,10 +193,23 @@ final class PulsarReader implements MessageSource {
     @Override
     public CompletableFuture<?> seek(Start to, boolean mayMeanBatch) {
         HashCode own = requireNonNull(key);
+        requireNonNull(reads).halt(); // the client could queue a last delivery after it has emptied its queue
         return offset(to)
-                .thenAccept(offset -> names.rememberSeek(
-                        own,
-                        to.hasTime() ? to : Start.newBuilder().setOffset(offset).build()));
+                .whenCompleteAsync(
+                        (offset, failure) -> {
+                            if (failure == null) {
+                                names.rememberSeek(
+                                        own,
+                                        to.hasTime()
+                                                ? to
+                                                : Start.newBuilder()
+                                                        .setOffset(offset)
+                                                        .build());
+                            } else {
+                                consumer.disconnect();
+                            }
+                        },
+                        session.connection().loop());
     }
 
     @Override
