@@ -4,6 +4,7 @@ import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Timestamps;
+import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
@@ -13,6 +14,7 @@ import io.holdfast.v1.PartitionOffset;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.TopicPartition;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
@@ -33,6 +35,12 @@ import org.jspecify.annotations.Nullable;
 /** A consumer or reader of one partition. A message id has the topic's id as its ledger, and the offset as its entry. On the event loop. */
 final class PulsarConsumer {
     private static final long NO_EPOCH = -1;
+
+    /**
+     * Java's client queues a message on another thread, and empties the queue when it subscribes again. It normally waits so long before that,
+     * but not if it is given an address. So the node waits instead.
+     */
+    private static final Duration RECONNECT_DELAY = Duration.ofMillis(100);
 
     private final PulsarSession session;
     private final Executor loop;
@@ -215,8 +223,19 @@ final class PulsarConsumer {
             notice.setAssignedBrokerServiceUrl("pulsar://" + own).setAssignedBrokerServiceUrlTls("pulsar+ssl://" + own);
         }
         boolean mayMeanBatch = to.hasOffset() && request.getMessageId().getAckSetsCount() == 0;
-        sought = source().seek(to, mayMeanBatch).thenComposeAsync(ok -> disconnect(notice), loop);
+        sought = source().seek(to, mayMeanBatch)
+                .thenCompose(ok -> notice.hasAssignedBrokerServiceUrl() ? afterDeliveries() : CompletableFuture.allOf())
+                .thenComposeAsync(ok -> disconnect(notice), loop);
         return sought;
+    }
+
+    private CompletableFuture<Void> afterDeliveries() {
+        CompletableFuture<Void> passed = new CompletableFuture<>();
+        CommandConnection connection = session.connection();
+        return connection.output().whenRoom().thenCompose(ok -> {
+            connection.schedule(RECONNECT_DELAY, () -> passed.complete(null));
+            return passed;
+        });
     }
 
     /** The offset can be outside the log. In a seek, the first bit of {@code ack_set} is the index in a producer's batch. */
