@@ -44,8 +44,13 @@ public final class Projects {
     }
 
     /** Whether any project has the topic. */
-    public static boolean isListed(TopicRow topic) {
+    private static boolean isListed(TopicRow topic) {
         return !topic.getEntry().getDeleted() && !Topics.isSystem(topic.getName());
+    }
+
+    /** Whether the list of a project's topics can show it. */
+    public static boolean isShown(TopicRow topic) {
+        return isListed(topic) && Topics.isOfClients(topic);
     }
 
     /** The name for a new topic. It is in use if the project has this topic already. */

@@ -20,7 +20,6 @@ public final class ConsumerGroupServices implements AutoCloseable {
     private final ConsumerGroupProgress progress;
     private final PendingWork<GroupId> trims;
     private final CoordinatedGroups coordinated;
-    private final GroupGenerations generations;
     private final ShardLeaders leaders;
 
     public ConsumerGroupServices(NodeContext node, TransactionGate transactions) {
@@ -34,7 +33,6 @@ public final class ConsumerGroupServices implements AutoCloseable {
         trims = local.trims();
         offsets = new GroupOffsets(state, shards, local, leaders, access, transactions);
         coordinated = new CoordinatedGroups(state, shards, local, leaders, outside, access, transactions);
-        generations = new GroupGenerations(state, shards, local);
         mirrored = new MirroredOffsets(node, shards, local, outside);
         GroupLag lag = new GroupLag(state, local, node.forwarder());
         node.api().addInternal(new ConsumerGroupNodeOperations(shards, local).service());
@@ -72,10 +70,6 @@ public final class ConsumerGroupServices implements AutoCloseable {
     /** For gateways whose clients have to find the coordinator of a group themselves. */
     public CoordinatedGroups coordinated() {
         return coordinated;
-    }
-
-    public GroupGenerations generations() {
-        return generations;
     }
 
     /** For a gateway whose clients send their requests to any node. */

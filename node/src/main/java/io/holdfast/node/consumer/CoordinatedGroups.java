@@ -1,5 +1,6 @@
 package io.holdfast.node.consumer;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
 import io.holdfast.consensus.consumer.ConsumerGroupViews;
@@ -7,6 +8,7 @@ import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ConsumerGroupCommit;
+import io.holdfast.internal.v1.GenerationRow;
 import io.holdfast.internal.v1.ListShardResponse;
 import io.holdfast.internal.v1.OwnedPartition;
 import io.holdfast.node.consumer.GroupOffsets.Committed;
@@ -17,6 +19,7 @@ import io.holdfast.node.request.GroupNames;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.v1.ConsumerGroup;
+import io.holdfast.v1.ConsumerGroupConfig;
 import io.holdfast.v1.DescribeConsumerGroupResponse;
 import io.holdfast.v1.HeartbeatRequest;
 import io.holdfast.v1.HeartbeatResponse;
@@ -240,5 +243,57 @@ public final class CoordinatedGroups {
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    // ---- members that assign partitions among themselves
+
+    /** The term of each shard that this node leads. Hibernated shards are left out. */
+    public Map<GroupId, Long> terms() {
+        Map<GroupId, Long> terms = new HashMap<>();
+        for (GroupId shard : shards.all()) {
+            PartitionReplica replica = state.replica(shard);
+            // The term is read first. Otherwise it could be that of a leader who has not applied all earlier entries.
+            long term = replica == null ? 0 : replica.consumerGroups().term();
+            if (replica != null && replica.consumerGroups().leads()) {
+                terms.put(shard, term);
+            }
+        }
+        return terms;
+    }
+
+    /** @throws Refusal if there are no consumer groups yet */
+    public GroupId shard(String group) {
+        return shards.of(group);
+    }
+
+    /** Activates the shard of a group, or delays its hibernation. Fails unless this node leads it. */
+    public CompletableFuture<Void> activate(String group) {
+        return FutureFailures.caught(
+                () -> local.onLeader(shards.of(group), coordinator -> CompletableFuture.completedFuture(null)));
+    }
+
+    /**
+     * The generations of a shard that have members, by group. A gateway reads them once in each term.
+     *
+     * @throws Refusal if the replica is not open
+     */
+    public Map<String, GenerationRow> generations(GroupId shard) {
+        return state.requireReplica(shard)
+                .consumerGroups()
+                .coordinator()
+                .views()
+                .generations();
+    }
+
+    /** Whether the feature level allows {@link #storeGeneration}. */
+    public boolean storesGenerations() {
+        return state.image().supports(FeatureLevel.FIFTH);
+    }
+
+    /** Completes when a majority has the generation. Fails if the term is over. */
+    public CompletableFuture<Void> storeGeneration(String group, GenerationRow row, long term) {
+        ConsumerGroupConfig config = ConsumerGroupRequests.complete(ConsumerGroupConfig.getDefaultInstance());
+        return FutureFailures.caught(() -> local.onLeader(
+                shards.of(group), coordinator -> coordinator.changeGeneration(group, row, term, config)));
     }
 }

@@ -3,7 +3,6 @@ package io.holdfast.protocols.pubsub.project;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Projects;
-import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
@@ -62,8 +61,7 @@ public final class GatewayProjects {
     public Stream<ProjectTopic> topics(RequestContext context, String project) {
         String prefix = ProjectNames.prefix(project);
         return state.image().topics().subMap(prefix, prefix + Character.MAX_VALUE).values().stream()
-                .filter(row -> Topics.isOfClients(row) && Projects.isListed(row))
-                .filter(row -> prefix.isEmpty() || row.getDeadLettersOf() == 0)
+                .filter(row -> Projects.isShown(row) && (prefix.isEmpty() || row.getDeadLettersOf() == 0))
                 .filter(row -> access.maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, row.getName()))
                 .map(row -> view(row, project))
                 .filter(topic -> topic.entry().getProject().equals(project));
