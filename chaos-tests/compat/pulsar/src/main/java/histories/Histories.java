@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.*;
 import java.util.concurrent.*;
 
-/** Runs histories side by side, and writes their results to results.txt. The arguments are a folder, the first seed, and a count. */
+/** Runs histories side by side, and writes their results. See compare_histories in comparison.sh for the arguments. */
 public final class Histories {
     private static final int RESTARTS = 2;
     private static final int STEPS_BETWEEN_RESTARTS = 20;
@@ -16,9 +16,8 @@ public final class Histories {
     private Histories() {}
 
     public static void main(String[] arguments) throws Exception {
-        Path folder = Path.of(arguments[0]);
-        long first = Long.parseLong(arguments[1]);
-        int count = Integer.parseInt(arguments[2]);
+        long first = Long.parseLong(arguments[0]);
+        int count = Integer.parseInt(arguments[1]);
         List<History> histories = new ArrayList<>();
         int status = 1;
         try {
@@ -28,7 +27,7 @@ public final class Histories {
             for (int round = 0; round <= RESTARTS; round++) {
                 if (round > 0) {
                     runAll(histories, History::beforeRestart);
-                    restart(folder.resolve("restart"));
+                    restart(Path.of(arguments[3]));
                     runAll(histories, History::afterRestart);
                 }
                 runAll(histories, history -> history.run(STEPS_BETWEEN_RESTARTS));
@@ -39,7 +38,7 @@ public final class Histories {
             e.printStackTrace();
         }
         Files.write(
-                folder.resolve("results.txt"),
+                Path.of(arguments[2]),
                 histories.stream()
                         .flatMap(history -> history.results().stream())
                         .toList());

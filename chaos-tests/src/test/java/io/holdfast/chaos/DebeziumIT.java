@@ -106,7 +106,7 @@ class DebeziumIT extends KafkaCluster {
             int rows = RollingRestart.during(
                     cluster,
                     id -> database.execute(
-                            "insert into north values (%1$d); insert into south values (%1$d)".formatted(id)));
+                            "insert into north values (%1$s); insert into south values (%1$s)".formatted(id)));
 
             awaitChanges(workers, consumer, tables.size() * (rows + 1));
             assertThat(List.of(workers.task("north"), workers.task("south"))).isEqualTo(tasks);

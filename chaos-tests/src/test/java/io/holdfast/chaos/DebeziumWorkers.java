@@ -51,7 +51,7 @@ final class DebeziumWorkers implements AutoCloseable {
             {
               "connector.class": "io.debezium.connector.postgresql.PostgresConnector",
               "database.hostname": "127.0.0.1",
-              "database.port": "%2$d",
+              "database.port": "%2$s",
               "database.user": "postgres",
               "database.password": "unused",
               "database.dbname": "postgres",

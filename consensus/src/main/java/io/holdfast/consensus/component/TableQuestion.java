@@ -1,10 +1,9 @@
 package io.holdfast.consensus.component;
 
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 
 /** Reads from a table without changing it. */
 @FunctionalInterface
-public interface TableQuestion<T extends ReplicatedTable, A extends @Nullable Object> {
+public interface TableQuestion<T extends ReplicatedTable, A> {
     A of(T table) throws IOException;
 }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -115,15 +116,17 @@ public final class TransactionCoordinator {
             throw Refusal.invalid("add fewer partitions and consumer groups at once");
         }
         TransactionOperation operation = operation(caller).setEnlist(enlist).build();
-        TransactionStamp known = shard.ask(table -> {
+        Optional<TransactionStamp> known = shard.ask(table -> {
             TransactionalIdState id = table.getActive(caller.getId());
             if (id == null && table.activeCount() >= activeMax) {
                 throw TransactionErrors.tooManyActive(activeMax);
             }
-            return id != null && id.hasEnlisted(operation.getCaller(), enlist) ? id.stamp() : null;
+            return Optional.ofNullable(id)
+                    .filter(active -> active.hasEnlisted(operation.getCaller(), enlist))
+                    .map(TransactionalIdState::stamp);
         });
-        if (known != null) {
-            return CompletableFuture.completedFuture(known);
+        if (known.isPresent()) {
+            return CompletableFuture.completedFuture(known.get());
         }
         return submit(operation)
                 .thenCompose(answer -> answer.getVerdict() == TransactionVerdict.TRANSACTION_VERDICT_BUSY
@@ -211,7 +214,8 @@ public final class TransactionCoordinator {
 
     /** Carries the decision of the id's transaction to its participants. Completes with whether they have applied it in time. */
     private CompletableFuture<Boolean> ended(String name) {
-        DecisionSender sender = shard.ask(table -> sender(table.getActive(name)));
+        DecisionSender sender = shard.ask(table -> Optional.ofNullable(sender(table.getActive(name))))
+                .orElse(null);
         if (sender == null) {
             return CompletableFuture.completedFuture(true);
         }
@@ -282,10 +286,9 @@ public final class TransactionCoordinator {
     /** Completes with the row of an id as of now, or with null if there is none. */
     public CompletableFuture<@Nullable TransactionalIdRow> get(String name) {
         return shard.barrier()
-                .thenApply(ok -> shard.ask(table -> {
-                    TransactionalIdState id = table.get(name);
-                    return id == null ? null : view(id);
-                }));
+                .thenApply(ok -> shard.ask(
+                                table -> Optional.ofNullable(table.get(name)).map(this::view))
+                        .orElse(null));
     }
 
     /** Completes with the first rows that pass a test, in the order of their ids, as of now. */
