@@ -3,7 +3,7 @@ package io.holdfast.protocols.kafka;
 import com.google.common.collect.Maps;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.node.consumer.CoordinatedGroups;
+import io.holdfast.node.consumer.ConsumerGroupServices;
 import io.holdfast.v1.WriteOutcome;
 import java.util.Map;
 import java.util.Set;
@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /** The stored generations of classic groups. The gateway admits a request before it calls this. Any thread. */
 public final class GatewayGenerations {
-    private final CoordinatedGroups groups;
+    private final ConsumerGroupServices services;
 
     /** A shard of groups, with the term in which this node leads it. What the gateway has read of the shard holds during that term. */
     public record LedShard(int partition, long topicId, long term) {
@@ -21,8 +21,8 @@ public final class GatewayGenerations {
         }
     }
 
-    GatewayGenerations(CoordinatedGroups groups) {
-        this.groups = groups;
+    GatewayGenerations(ConsumerGroupServices services) {
+        this.services = services;
     }
 
     /** The refusal for a group that is in none of the {@link #ledShards}. */
@@ -32,18 +32,18 @@ public final class GatewayGenerations {
 
     /** Without the hibernated ones, which have no members. */
     public Set<LedShard> ledShards() {
-        return groups.terms().entrySet().stream()
+        return services.coordinated().terms().entrySet().stream()
                 .map(led -> new LedShard(led.getKey().partition(), led.getKey().topicId(), led.getValue()))
                 .collect(Collectors.toSet());
     }
 
     public boolean isIn(LedShard shard, String group) {
-        return groups.shard(group).equals(shard.id());
+        return services.coordinated().shard(group).equals(shard.id());
     }
 
     /** Puts the shard of a group among the {@link #ledShards}, or keeps it there. Fails if another node leads it. */
     public CompletableFuture<Void> activate(String group) {
-        return groups.activate(group);
+        return services.coordinated().activate(group);
     }
 
     /**
@@ -52,16 +52,16 @@ public final class GatewayGenerations {
      * @throws Refusal if the shard has closed meanwhile
      */
     public Map<String, StoredGeneration> read(LedShard shard) {
-        return Map.copyOf(Maps.transformValues(groups.generations(shard.id()), StoredGeneration::of));
+        return Map.copyOf(Maps.transformValues(services.coordinated().generations(shard.id()), StoredGeneration::of));
     }
 
     /** Whether the feature level allows {@link #write}. */
     public boolean areStored() {
-        return groups.storesGenerations();
+        return services.coordinated().storesGenerations();
     }
 
     /** Completes when a majority has the generation. Fails if the shard's term is over. */
     public CompletableFuture<Void> write(LedShard shard, String group, StoredGeneration generation) {
-        return groups.storeGeneration(group, generation.row(), shard.term);
+        return services.coordinated().storeGeneration(group, generation.row(), shard.term);
     }
 }

@@ -23,7 +23,7 @@ public final class KafkaContext extends GatewayContext {
         this.partitions = new LedPartitions(node, operations());
         this.batches = batches;
         this.groups = new GatewayGroups(node.access(), catalog(), consumerGroups);
-        this.generations = new GatewayGenerations(consumerGroups.coordinated());
+        this.generations = new GatewayGenerations(consumerGroups);
         this.memberMemory = new MemberMemory(node.memory().state());
         this.offsets = new GatewayOffsets(node, consumerGroups);
         this.queues = new GatewayQueues(node, operations());
