@@ -86,7 +86,7 @@ run_scenario() {
 # Sets "verdict". Keeps the transcripts and logs of both servers.
 run_histories() {
   if ! unshare --net true 2> /dev/null; then
-    verdict=incomplete
+    verdict=incomplete # it needs root
   elif ! sh -c "$(command_for "$subject")" > "$own/console.txt" 2>&1; then
     verdict=FAILED
     cp -R "${subject%/*}"/target/histories-on-* "$own" || true

@@ -34,16 +34,22 @@ class SearchScriptTest extends ScriptFolder {
                 echo "${HOLDFAST_PARTITIONS_ENGINE:-default} $*" >> calls
                 echo "kill ${OUTCOME:=passed} 30 s"
                 test $OUTCOME != FAILED""");
+        stub("bin/unshare", "");
+        stub("chaos-tests/compat/kafka/histories.sh", """
+                echo "${HOLDFAST_PARTITIONS_ENGINE:-default} histories seed=$1" >> calls
+                mkdir -p chaos-tests/compat/kafka/target/histories-on-kafka
+                echo "a step" > chaos-tests/compat/kafka/target/histories-on-kafka/transcript.txt
+                exit ${DIFFER:-0}""");
         shell(0, "git init");
     }
 
     @Test
     void shouldTryEachKindOnBothEnginesWithNewSeedsUntilTheTimeIsOver() throws Exception {
-        assertThat(shell(0, SEARCH + "8")).contains("0 of 8 trials failed");
+        assertThat(shell(0, SEARCH + "10")).contains("0 of 10 trials failed");
 
         List<String> calls = calls();
         assertThat(calls.get(0)).contains("-Dtest=FirstTest,SecondTest ");
-        for (String subject : List.of("-Dit.test=CopiesIT", "--scenario kill", "-Dit.test=KillsIT")) {
+        for (String subject : List.of("-Dit.test=CopiesIT", "--scenario kill", "-Dit.test=KillsIT", "histories")) {
             assertThat(calls)
                     .filteredOn(call -> call.contains(subject))
                     .map(call -> call.substring(0, call.indexOf(' ')))
@@ -60,6 +66,15 @@ class SearchScriptTest extends ScriptFolder {
         shell(0, "sh chaos-runs/*/*/repeat.sh");
         assertThat(calls().get(1)).endsWith("-Dtest=SecondTest");
         assertThat(seed(calls().get(1))).isEqualTo(seed(calls().get(0)));
+    }
+
+    @Test
+    void shouldKeepTheTranscriptsOfHistoriesThatDiffer() throws Exception {
+        assertThat(shell(1, "DIFFER=1 " + SEARCH + "1 histories"))
+                .contains("Repeat: chaos-tests/compat/kafka/histories.sh ");
+
+        assertThat(shell(0, "cat chaos-runs/*/*/histories-on-kafka/transcript.txt"))
+                .contains("a step");
     }
 
     @Test

@@ -689,16 +689,20 @@ class DurableDestinationsIT {
                 null,
                 Collections.nCopies(RecordBatch.HEADERS_MAX - 1, new RecordHeader("h", null)),
                 0);
-        ProducerRecord late = new ProducerRecord(
-                "odd",
-                null,
-                null,
-                null,
-                List.of(new RecordHeader("holdfast-delay-ms", "99999999999".getBytes(UTF_8))),
-                0);
+        LongFunction<ProducerRecord> delayed = days -> new ProducerRecord(
+                        "odd",
+                        null,
+                        null,
+                        null,
+                        List.of(new RecordHeader(
+                                "holdfast-delay-ms",
+                                Long.toString(Duration.ofDays(days).toMillis()).getBytes(UTF_8))),
+                        0)
+                .withSubject("odd.a");
 
         try (Producer producer = client.newProducer()) {
-            producer.send(late.withSubject("odd.a")).join();
+            producer.send(delayed.apply(365)).join();
+            assertThatThrownBy(producer.send(delayed.apply(366))::join).hasMessageContaining("at most 365 days");
             assertThatThrownBy(() -> producer.send(crowded.withSubject("odd.a")).join())
                     .hasMessageContaining("no room for the headers of a bound queue");
         }
