@@ -181,8 +181,8 @@ class PulsarIT {
                     .setConsumerId(seeking.subscribe("sought", "s"))
                     .setMessagePublishTime(0);
             send("sought", "a", "b");
-            other.finish(other.ask(PulsarCommand.flow(other.subscribe("sought", "s"), 1)));
-            assertThat(other.next().body()).isEqualTo("b");
+            String first = other.finish(other.ask(PulsarCommand.flow(other.subscribe("sought", "s"), 1)));
+            assertThat(List.of(first, other.next().body())).containsExactlyInAnyOrder("a", "b");
 
             seeking.ask(seek).expect(Type.CLOSE_CONSUMER);
             seeking.next().expect(Type.SUCCESS);
