@@ -92,10 +92,11 @@ final class ProcessScripts {
 
     /** Each round meets the coordinator of every group. */
     static void coordinators(Run run) throws Exception {
+        int faults = 0;
         for (int round = 0; run.goesOn() || round < 2; round++) {
             for (int node : run.shuffled()) {
                 run.calm(2, 5);
-                switch (round % 4) {
+                switch (faults++ % 4) {
                     case 0 -> run.kill(node);
                     case 1 -> run.stop(node);
                     case 2 -> run.isolate(node);
