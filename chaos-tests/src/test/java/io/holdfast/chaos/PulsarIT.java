@@ -181,8 +181,8 @@ class PulsarIT {
                     .setConsumerId(seeking.subscribe("sought", "s"))
                     .setMessagePublishTime(0);
             send("sought", "a", "b");
-            String first = other.finish(other.ask(PulsarCommand.flow(other.subscribe("sought", "s"), 1)));
-            assertThat(List.of(first, other.next().body())).containsExactlyInAnyOrder("a", "b");
+            other.finish(other.ask(PulsarCommand.flow(other.subscribe("sought", "s"), 1)));
+            assertThat(other.next().body()).isEqualTo("b");
 
             seeking.ask(seek).expect(Type.CLOSE_CONSUMER);
             seeking.next().expect(Type.SUCCESS);
@@ -237,13 +237,13 @@ class PulsarIT {
 
     @Test
     void shouldKeepASeekingConsumerUntilTheAnswerAndCallItBackToTheSameNode() throws Exception {
-        send("sought", "a");
+        send("called", "a");
         try (PulsarSocket socket = new PulsarSocket(cluster.pulsarAddress(2), PATIENCE)) {
             PulsarCommand seek = PulsarCommand.of(Type.SEEK);
             seek.command()
                     .setSeek()
                     .setRequestId(1)
-                    .setConsumerId(socket.subscribe("sought", "s"))
+                    .setConsumerId(socket.subscribe("called", "s"))
                     .setMessagePublishTime(1);
 
             PulsarCommand notice = socket.ask(seek).expect(Type.CLOSE_CONSUMER);
