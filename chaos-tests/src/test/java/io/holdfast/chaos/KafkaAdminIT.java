@@ -336,15 +336,6 @@ class KafkaAdminIT extends KafkaCluster {
         return List.of(found.offset(), found.timestamp());
     }
 
-    private static org.apache.kafka.clients.admin.ConsumerGroupDescription describe(String group) {
-        return admin.describeConsumerGroups(List.of(group))
-                .all()
-                .toCompletionStage()
-                .toCompletableFuture()
-                .join()
-                .get(group);
-    }
-
     @Test
     void shouldShowAndDeleteAGroupWhoseMembersLeftWithoutCommitting() throws Exception {
         client.topics().create("visited", 1, 3);
@@ -359,14 +350,14 @@ class KafkaAdminIT extends KafkaCluster {
         TestCluster.await(
                 "the group to be empty",
                 TestCluster.PATIENCE,
-                () -> describe("visitors").groupState() == GroupState.EMPTY);
+                () -> describe(admin, "visitors").groupState() == GroupState.EMPTY);
         assertThat(admin.listGroups().all().get())
                 .extracting(GroupListing::groupId)
                 .contains("visitors");
 
         admin.deleteConsumerGroups(List.of("visitors")).all().get();
 
-        assertThatThrownBy(() -> describe("visitors")).hasRootCauseInstanceOf(GroupIdNotFoundException.class);
+        assertThatThrownBy(() -> describe(admin, "visitors")).hasRootCauseInstanceOf(GroupIdNotFoundException.class);
     }
 
     @ParameterizedTest
@@ -476,7 +467,7 @@ class KafkaAdminIT extends KafkaCluster {
         TestCluster.await(
                 "the group to be empty",
                 TestCluster.PATIENCE,
-                () -> describe("old").groupState() == GroupState.EMPTY);
+                () -> describe(admin, "old").groupState() == GroupState.EMPTY);
         admin.deleteConsumerGroupOffsets("old", Set.of(first)).all().get();
         ConsumerGroupDescription forgotten = client.consumerGroups().describe("old");
         assertThat(forgotten.partitions())

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
@@ -52,6 +54,15 @@ abstract class KafkaCluster extends HealthyCluster {
                 settings(Map.of("group.id", group, "share.acknowledgement.mode", mode)),
                 new StringDeserializer(),
                 new StringDeserializer());
+    }
+
+    static ConsumerGroupDescription describe(Admin admin, String group) {
+        return admin.describeConsumerGroups(List.of(group))
+                .all()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join()
+                .get(group);
     }
 
     /** Publishes {@link #values}. */

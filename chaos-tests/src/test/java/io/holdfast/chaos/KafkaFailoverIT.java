@@ -63,15 +63,6 @@ class KafkaFailoverIT extends KafkaCluster {
         return consumer;
     }
 
-    private static ConsumerGroupDescription describe(String group) {
-        return admin.describeConsumerGroups(List.of(group))
-                .all()
-                .toCompletionStage()
-                .toCompletableFuture()
-                .join()
-                .get(group);
-    }
-
     /** The owner does not poll from before the failover until its commit, as if its handler were slow. */
     @ParameterizedTest
     @CsvSource({"classic,kill", "classic,stop", "consumer,kill"})
@@ -82,7 +73,7 @@ class KafkaFailoverIT extends KafkaCluster {
         try (KafkaConsumer<String, String> owner = member(group, Map.of("group.protocol", protocol))) {
             poll(owner, 1);
             ConsumerGroupMetadata before = owner.groupMetadata();
-            int coordinator = describe(group).coordinator().id();
+            int coordinator = describe(admin, group).coordinator().id();
 
             if (fault.equals("kill")) {
                 cluster.kill(coordinator);
@@ -90,7 +81,7 @@ class KafkaFailoverIT extends KafkaCluster {
                 cluster.stop(coordinator);
             }
 
-            ConsumerGroupDescription moved = describe(group);
+            ConsumerGroupDescription moved = describe(admin, group);
             assertThat(moved.coordinator().id()).isNotEqualTo(coordinator);
             assertThat(moved.groupState()).isEqualTo(GroupState.STABLE);
             assertThat(moved.members()).singleElement().satisfies(member -> {
@@ -101,7 +92,7 @@ class KafkaFailoverIT extends KafkaCluster {
             try (KafkaConsumer<String, String> second = member(group, Map.of("group.protocol", protocol))) {
                 TestCluster.await("the second member", TestCluster.PATIENCE, () -> {
                     assertThat(second.poll(POLL)).isEmpty();
-                    return describe(group).members().size() == 2;
+                    return describe(admin, group).members().size() == 2;
                 });
                 assertThat(second.assignment()).isEmpty();
                 owner.commitSync();
@@ -120,7 +111,7 @@ class KafkaFailoverIT extends KafkaCluster {
         send("died", 1);
         KafkaConsumer<String, String> dead = member("died", Map.of("session.timeout.ms", 6_000));
         poll(dead, 1);
-        int coordinator = describe("died").coordinator().id();
+        int coordinator = describe(admin, "died").coordinator().id();
         dead.close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.REMAIN_IN_GROUP)
                 .withTimeout(Duration.ZERO));
 
@@ -128,7 +119,7 @@ class KafkaFailoverIT extends KafkaCluster {
 
         try (KafkaConsumer<String, String> next = member("died", Map.of())) {
             assertThat(poll(next, 1)).isEqualTo(values(1));
-            assertThat(describe("died").members())
+            assertThat(describe(admin, "died").members())
                     .extracting(MemberDescription::consumerId)
                     .containsExactly(next.groupMetadata().memberId());
         }
@@ -159,7 +150,7 @@ class KafkaFailoverIT extends KafkaCluster {
         try (KafkaConsumer<String, String> member = member("sought", Map.of("group.protocol", "consumer"))) {
             poll(member, 10);
             member.commitSync();
-            int coordinator = describe("sought").coordinator().id();
+            int coordinator = describe(admin, "sought").coordinator().id();
 
             client.consumerGroups().seek("sought", List.of(new SeekTarget("sought", null, Position.offset(7))));
             cluster.kill(coordinator);

@@ -154,12 +154,13 @@ class KafkaGroupsIT extends KafkaCluster {
                     "auto.offset.reset", "earliest"))) {
                 owner.subscribe(List.of("instances"));
                 poll(owner, 1);
-                assertThat(state(admin, "instances")).isEqualTo(GroupState.STABLE);
+                assertThat(describe(admin, "instances").groupState()).isEqualTo(GroupState.STABLE);
                 second.subscribe(List.of("instances"));
                 TestCluster.await(
                         "the rebalance",
                         TestCluster.PATIENCE,
-                        () -> second.poll(POLL).isEmpty() && state(admin, "instances") == GroupState.RECONCILING);
+                        () -> second.poll(POLL).isEmpty()
+                                && describe(admin, "instances").groupState() == GroupState.RECONCILING);
             }
             assertThat(client.consumerGroups().describe("instances").members()).hasSize(2);
 
@@ -173,16 +174,6 @@ class KafkaGroupsIT extends KafkaCluster {
                             .get())
                     .hasRootCauseInstanceOf(UnknownMemberIdException.class);
         }
-    }
-
-    private static GroupState state(Admin admin, String group) {
-        return admin.describeConsumerGroups(List.of(group))
-                .all()
-                .toCompletionStage()
-                .toCompletableFuture()
-                .join()
-                .get(group)
-                .groupState();
     }
 
     @Test
