@@ -1,0 +1,43 @@
+package io.holdfast.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import org.junit.jupiter.api.Test;
+
+/** Runs the tests, examples and guide of the Node.js package on a secured node. */
+class NodeClientIT extends PackageTests {
+    @Test
+    void shouldPassTheTestsOfNode() throws Exception {
+        assumeNode();
+        exportVariables();
+
+        assertThat(shell.run("node --test --test-reporter=tap " + quoted("client/node/test") + "/*.test.mjs"))
+                .containsPattern("# pass [1-9]\\d")
+                .doesNotContain("DeprecationWarning");
+    }
+
+    @Test
+    void shouldRunTheGuideAndExampleOfNodeFromThePackedFiles() throws Exception {
+        assumeNode();
+        // Other tests use the built files, so this one must not build them again.
+        shell.run("npm pack --ignore-scripts --offline " + quoted("client/node"));
+        shell.run("tar -xzf holdfast-client-"
+                + find("<version>([\\d.]+)", "pom.xml").get(0) + ".tgz");
+        shell.run("ln -s " + quoted("client/node/node_modules") + " package");
+        shell.run("mkdir node_modules && mv package node_modules/holdfast-client");
+        shell.run("holdfast context add test --address %s --certificates %s"
+                .formatted(cluster.address(1), cluster.certificates().resolve("admin")));
+        Files.copy(ROOT.resolve("examples/node/orders.mjs"), folder.resolve("orders.mjs"));
+        Files.write(folder.resolve("guide.mjs"), find("(?s)```js\n(.*?)```", "docs/guide/node.md"));
+
+        assertThat(shell.run("node orders.mjs").lines()).hasSize(10).allMatch(line -> line.matches(ORDER));
+        assertThat(shell.run("node guide.mjs").lines())
+                .containsSubsequence(find("// prints (.*)", "docs/guide/node.md"));
+    }
+
+    private static void assumeNode() {
+        assumeTrue(Files.exists(ROOT.resolve("client/node/dist")), "needs npm ci --prefix client/node");
+    }
+}
