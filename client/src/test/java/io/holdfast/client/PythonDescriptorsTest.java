@@ -11,8 +11,15 @@ import com.google.protobuf.Descriptors.GenericDescriptor;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
+import io.holdfast.v1.CommitOffsetsRequest;
+import io.holdfast.v1.CommitPreparedRequest;
+import io.holdfast.v1.CommitTransactionRequest;
+import io.holdfast.v1.GetSchemaRequest;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.ProduceRequest;
+import io.holdfast.v1.PublishRequest;
+import io.holdfast.v1.PublishResponse;
+import io.holdfast.v1.SubscribeRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,8 +42,18 @@ class PythonDescriptorsTest {
 
     @Test
     void shouldMatchTheApi() throws IOException {
-        Stream.of(ProduceRequest.getDescriptor(), PollRequest.getDescriptor(), io.holdfast.v1.Topic.getDescriptor())
+        Stream.of(
+                        ProduceRequest.getDescriptor(),
+                        PollRequest.getDescriptor(),
+                        io.holdfast.v1.Topic.getDescriptor(),
+                        SubscribeRequest.getDescriptor(),
+                        CommitOffsetsRequest.getDescriptor(),
+                        CommitTransactionRequest.getDescriptor(),
+                        CommitPreparedRequest.getDescriptor(),
+                        GetSchemaRequest.getDescriptor())
                 .flatMap(message -> message.getFile().getMessageTypes().stream())
+                .forEach(this::use);
+        Stream.of(PublishRequest.getDescriptor(), PublishResponse.getDescriptor())
                 .forEach(this::use);
         Stream.of(Status.getDescriptor(), ErrorInfo.getDescriptor(), RetryInfo.getDescriptor())
                 .forEach(this::use);
