@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *     group starts at the first record. null: earliest
  * @param sessionTimeout a member loses its partitions when the cluster has not heard from it for this time; 1 s to 10 minutes. null: 10 s
  * @param rebalanceTimeout a member loses all its partitions if it keeps one for longer than this after it was asked to release it; 1 s to 1
- *     hour. null: 60 s
+ *     hour. null or 60 s: 60 s, or the member's poll timeout if that is longer
  */
 public record ConsumerGroupConfig(
         @Nullable Position start,

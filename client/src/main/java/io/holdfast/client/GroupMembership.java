@@ -215,6 +215,7 @@ final class GroupMembership implements AutoCloseable {
                 .setWait(Durations.fromMillis(waitMs))
                 .setInstanceId(settings.instance())
                 .setRack(settings.rack())
+                .setProcessingTimeout(Durations.fromNanos(TimeUnit.NANOSECONDS.convert(settings.pollTimeout())))
                 .setCreateWith(ConsumerGroupMessages.toProto(settings.config()))
                 .build();
     }

@@ -60,7 +60,8 @@ public final class ConsumerGroupCommand extends CommandGroup {
                             converter = TimeSpans.class,
                             paramLabel = "TIME",
                             description = "A member loses all its partitions if it keeps one for longer than this"
-                                    + " after it was asked to release it. Default: 1m.")
+                                    + " after it was asked to release it. Default: 1m, or a member's own processing"
+                                    + " timeout if that is longer.")
                     @Nullable
                     Duration rebalance) {
         ConsumerGroupConfig.Builder config = ConsumerGroupConfig.builder();

@@ -117,7 +117,7 @@ public final class ConsumerGroupCoordinator {
                 return step(heartbeat);
             });
         }
-        sessions.heard(heartbeat.request().getGroup(), heartbeat.request().getMemberId(), heartbeat.receivedMs());
+        sessions.heard(heartbeat.request(), heartbeat.receivedMs());
         HeartbeatResponse answer = shard.ask(heartbeat::answer);
         if (answer != null) {
             return CompletableFuture.completedFuture(answer);
@@ -472,7 +472,7 @@ public final class ConsumerGroupCoordinator {
         ConsumerGroupConfig config = state.config();
         return sessions.silentMs(state.name(), member) > ConsumerGroupConfigs.sessionMs(config)
                 || sessions.owesMs(state.name(), member, owing.contains(member))
-                        > ConsumerGroupConfigs.rebalanceMs(config);
+                        > ConsumerGroupConfigs.rebalanceMs(config, sessions.processingMs(state.name(), member));
     }
 
     private void expel(MemberName name) {

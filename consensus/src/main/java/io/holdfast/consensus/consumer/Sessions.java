@@ -1,6 +1,8 @@
 package io.holdfast.consensus.consumer;
 
+import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.AwakeClock;
+import io.holdfast.v1.HeartbeatRequest;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -15,6 +17,8 @@ final class Sessions {
     private final Map<MemberName, Long> seenMs = new HashMap<>();
     /** Since when a member has owned a partition that it must release. */
     private final Map<MemberName, Long> owesSinceMs = new HashMap<>();
+    /** The time that a member allows its application; 0 if it names none. */
+    private final Map<MemberName, Long> processingMs = new HashMap<>();
 
     private long term = -1;
     private long startedMs;
@@ -49,9 +53,15 @@ final class Sessions {
     }
 
     /** @param receivedMs time at which the heartbeat arrived */
-    synchronized void heard(String group, String member, long receivedMs) {
+    synchronized void heard(HeartbeatRequest heartbeat, long receivedMs) {
         refresh();
-        seenMs.merge(new MemberName(group, member), Math.max(startedMs, receivedMs), Math::max);
+        MemberName name = new MemberName(heartbeat.getGroup(), heartbeat.getMemberId());
+        seenMs.merge(name, Math.max(startedMs, receivedMs), Math::max);
+        processingMs.put(name, Durations.toMillis(heartbeat.getProcessingTimeout()));
+    }
+
+    synchronized long processingMs(String group, String member) {
+        return processingMs.getOrDefault(new MemberName(group, member), 0L);
     }
 
     synchronized long silentMs(String group, String member) {
@@ -74,5 +84,6 @@ final class Sessions {
     synchronized void keepOnly(Set<MemberName> members) {
         seenMs.keySet().retainAll(members);
         owesSinceMs.keySet().retainAll(members);
+        processingMs.keySet().retainAll(members);
     }
 }

@@ -2,6 +2,7 @@ package io.holdfast.node.consumer;
 
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.consumer.ConsumerGroupConfigs;
 import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.Bounds;
 import io.holdfast.node.request.GroupNames;
@@ -21,7 +22,6 @@ final class ConsumerGroupRequests {
     private static final int TOPICS_MAX = 100;
     private static final int PARTITIONS_MAX = 100_000;
     private static final long SESSION_MS_DEFAULT = 10_000;
-    private static final long REBALANCE_MS_DEFAULT = 60_000;
     private static final long TIMEOUT_MS_MIN = 1_000;
     private static final long SESSION_MS_MAX = 600_000;
     private static final long REBALANCE_MS_MAX = 3_600_000;
@@ -40,6 +40,7 @@ final class ConsumerGroupRequests {
                         "subscribe to topics by name, or by prefix with a * at the end: '" + topic + "' is neither");
             }
         }
+        Bounds.millis("processing_timeout", request.getProcessingTimeout(), 0, Long.MAX_VALUE);
         GroupNames.checkPlace(request.getInstanceId(), request.getRack());
         if (request.getOwnedCount() > PARTITIONS_MAX) {
             throw Refusal.invalid("report at most " + PARTITIONS_MAX + " owned partitions");
@@ -88,7 +89,7 @@ final class ConsumerGroupRequests {
                 config.hasRebalanceTimeout()
                         ? Bounds.millis(
                                 "rebalance_timeout", config.getRebalanceTimeout(), TIMEOUT_MS_MIN, REBALANCE_MS_MAX)
-                        : REBALANCE_MS_DEFAULT));
+                        : ConsumerGroupConfigs.REBALANCE_MS_DEFAULT));
         return full.build();
     }
 }

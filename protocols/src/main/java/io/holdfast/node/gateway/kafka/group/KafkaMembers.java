@@ -186,6 +186,7 @@ public final class KafkaMembers {
                 .setJoin(joins)
                 .addAllTopics(topics)
                 .setSeenVersion(request.memberEpoch())
+                .setProcessingTimeout(Durations.fromMillis(said.rebalanceMs))
                 .setCreateWith(ConsumerGroupConfig.newBuilder()
                         .setSessionTimeout(Durations.fromMillis(SESSION_MS))
                         .setRebalanceTimeout(Durations.fromMillis(said.rebalanceMs)));
