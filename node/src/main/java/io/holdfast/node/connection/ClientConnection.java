@@ -15,6 +15,7 @@ import java.util.IntSummaryStatistics;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -36,6 +37,7 @@ public final class ClientConnection {
     private final long connectMs = WallClock.millis();
     private final Traffic traffic = new Traffic();
     private final ClientConsumers consumers;
+    private final AtomicInteger blockingHandlers = new AtomicInteger();
 
     private volatile ClientIdentity identity;
     /** Null if the protocol has no notice. */
@@ -146,6 +148,15 @@ public final class ClientConnection {
     /** Whether each request of the client is a call of the API, which it could as well send on another connection. */
     public boolean callsApi() {
         return callsApi;
+    }
+
+    /** Counts the consumers that have records, and whose handlers can keep the client from answering a ping. They have timeouts of their own. */
+    public void countBlockingHandlers(int change) {
+        blockingHandlers.addAndGet(change);
+    }
+
+    public boolean mayBeSilent() {
+        return blockingHandlers.get() > 0;
     }
 
     public void countPublished(long messages) {

@@ -80,7 +80,7 @@ public final class BoundedServerChannel extends NioServerSocketChannel {
     }
 
     /** Without its handlers: that of gRPC would wait for open calls. */
-    private static void closeAtOnce(Channel connection) {
+    static void closeAtOnce(Channel connection) {
         connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
     }
 }

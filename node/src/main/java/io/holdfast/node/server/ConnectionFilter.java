@@ -92,6 +92,7 @@ final class ConnectionFilter extends ServerTransportFilter {
                 attributes.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
         if (channel != null) {
             ready.set(ACCOUNT, BoundedServerChannel.accountOf(channel)).set(CLIENT, ClientConnection.of(channel));
+            channel.pipeline().addFirst(new SilenceTimeout(ClientConnection.of(channel)::mayBeSilent));
         }
         SSLSession tls = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         if (tls != null && port != null && ResumedSessions.hasInvalidCertificate(port, tls)) {

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A gRPC port of a node. It listens from its construction until it is closed. */
 final class GrpcPort implements Closeable {
+    /** {@link SilenceTimeout} closes the connections of clients. */
+    private static final long NEVER_SECONDS = TimeUnit.DAYS.toSeconds(1);
+
     private static final int MESSAGE_OVERHEAD_BYTES = 1 << 20;
     private static final int CONNECTION_BYTES = 8 << 10;
     private static final int CALLS_PER_CLIENT_CONNECTION_MAX = 1000;
@@ -94,8 +97,9 @@ final class GrpcPort implements Closeable {
                 .handshakeTimeout(10, TimeUnit.SECONDS)
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
-                .keepAliveTime(30, TimeUnit.SECONDS)
-                .keepAliveTimeout(10, TimeUnit.SECONDS)
+                .keepAliveTime(SilenceTimeout.PING_AFTER.toSeconds(), TimeUnit.SECONDS)
+                .keepAliveTimeout(
+                        isForNodes ? SilenceTimeout.PING_TIMEOUT.toSeconds() : NEVER_SECONDS, TimeUnit.SECONDS)
                 .protocolNegotiator(
                         new EndedCalls(http1, requestBytesMax, memory == null ? null : memory.grpcWindows()))
                 .fallbackHandlerRegistry(services);
