@@ -7,6 +7,8 @@ import io.holdfast.node.request.RequestStream;
 import io.holdfast.node.request.ResponseStream;
 import io.holdfast.v1.ConsumeRequest;
 import io.holdfast.v1.ConsumeResponse;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ final class ConsumeCall extends DeliveringCall<ConsumeResponse> implements Reque
 
     private final AtomicLong processedDeletions = new AtomicLong();
     private final Runnable acknowledgeSoon = ThreadPools.coalescing(this::inOrder, this::acknowledge);
+    private final AtomicBoolean isRewinding = new AtomicBoolean();
     private volatile boolean isOpened;
     private @Nullable StreamMember member;
 
@@ -36,9 +39,14 @@ final class ConsumeCall extends DeliveringCall<ConsumeResponse> implements Reque
             processed.accumulateAndGet(request.getProcessed(), Math::max);
             processedDeletions.accumulateAndGet(request.getProcessedDeletions(), Math::max);
             acknowledgeSoon.run();
+        } else if (request.hasRewind() && isOpened && isRewinding.compareAndSet(false, true)) {
+            inOrder(() -> {
+                acknowledge();
+                Objects.requireNonNull(member).rewind(request.getRewind(), () -> isRewinding.set(false));
+            });
         } else {
-            inOrder(() ->
-                    fail(Refusal.invalid("send `open` in the first message, and acknowledgements in all others")));
+            inOrder(() -> fail(Refusal.invalid(
+                    "send `open` in the first message, and then acknowledgements, and one rewind at a time")));
         }
     }
 

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -46,18 +45,27 @@ final class DeliveryWindow {
         }
     }
 
+    /** Of one partition: the offsets after the last record that the client has got, and after the last one that it has acknowledged. */
+    static final class Progress {
+        long delivered;
+        long processed;
+    }
+
     /** The records of one response. The stream had {@code before} records before them. */
     private static final class Sent {
         final long before;
         final long[] offsets;
         final int bytes;
-        final LongConsumer onProcessed;
+        final Progress progress;
+        /** How many of the records the client has not returned. */
+        int count;
 
-        Sent(long before, long[] offsets, int bytes, LongConsumer onProcessed) {
+        Sent(long before, long[] offsets, int bytes, Progress progress) {
             this.before = before;
             this.offsets = offsets;
             this.bytes = bytes;
-            this.onProcessed = onProcessed;
+            this.progress = progress;
+            this.count = offsets.length;
         }
 
         int heapBytes() {
@@ -80,6 +88,9 @@ final class DeliveryWindow {
 
     /** How many records may be sent now. */
     int room() {
+        if (openBytes >= BYTES_MAX) {
+            return 0;
+        }
         if (chosenSize > 0) {
             return (int) (chosenSize - (sent - processed));
         }
@@ -89,7 +100,7 @@ final class DeliveryWindow {
         long size = Math.min(RECORDS_MAX, 1 + growth * recent.records);
         long free = size - (sent - processed);
         // Otherwise each small acknowledgement would cause a small read.
-        return free < (size + 3) / 4 || openBytes >= BYTES_MAX ? 0 : (int) free;
+        return free < (size + 3) / 4 ? 0 : (int) free;
     }
 
     private void advancePeriod() {
@@ -104,11 +115,11 @@ final class DeliveryWindow {
     /**
      * Counts the records of a response.
      *
-     * @param onProcessed gets the offset after the last acknowledged one of them
+     * @param progress of their partition. The window advances it
      * @throws Refusal if the connection has no memory for them
      */
-    void add(long[] offsets, int bytes, LongConsumer onProcessed) {
-        Sent response = new Sent(sent, offsets, bytes, onProcessed);
+    void add(long[] offsets, int bytes, Progress progress) {
+        Sent response = new Sent(sent, offsets, bytes, progress);
         memory.take(response.heapBytes());
         if (open.isEmpty()) {
             progressNanos = clock.getAsLong();
@@ -116,6 +127,7 @@ final class DeliveryWindow {
         open.add(response);
         sent += offsets.length;
         openBytes += bytes;
+        progress.delivered = offsets[offsets.length - 1] + 1;
     }
 
     /** Acknowledges the first so many records of the stream. */
@@ -131,14 +143,40 @@ final class DeliveryWindow {
         progressNanos = clock.getAsLong();
         while (processed < count) {
             Sent first = open.element();
-            int done = (int) Math.min(first.offsets.length, count - first.before);
+            int done = (int) Math.min(first.count, count - first.before);
             processed = first.before + done;
-            first.onProcessed.accept(first.offsets[done - 1] + 1);
-            if (done == first.offsets.length) {
-                openBytes -= first.bytes;
-                memory.release(open.remove().heapBytes());
+            first.progress.processed = first.offsets[done - 1] + 1;
+            if (done == first.count) {
+                release(open.remove());
             }
         }
+    }
+
+    /** Takes back the records and the deletions after the first so many of the stream. */
+    void rewind(long kept, long keptDeletions) {
+        if (kept < processed || kept > sent || keptDeletions < processedDeletions || keptDeletions > sentDeletions) {
+            throw Refusal.invalid("keep " + processed + " to " + sent + " records, and " + processedDeletions + " to "
+                    + sentDeletions + " deletions: a rewind returns only what is sent and not acknowledged");
+        }
+        open.forEach(response -> response.progress.delivered = response.progress.processed);
+        while (!open.isEmpty() && (open.getLast().before >= kept || kept == processed)) {
+            release(open.removeLast());
+        }
+        for (Sent response : open) {
+            response.count = (int) Math.min(response.count, kept - response.before);
+            response.progress.delivered = response.offsets[response.count - 1] + 1;
+        }
+        sent = kept;
+        sentDeletions = keptDeletions;
+    }
+
+    private void release(Sent response) {
+        openBytes -= response.bytes;
+        memory.release(response.heapBytes());
+    }
+
+    boolean isEmpty() {
+        return open.isEmpty();
     }
 
     long processed() {
@@ -156,6 +194,10 @@ final class DeliveryWindow {
                     "acknowledge at most " + sentDeletions + " deletions: the count begins at 0 in each stream");
         }
         processedDeletions = Math.max(processedDeletions, count);
+    }
+
+    long sentDeletions() {
+        return sentDeletions;
     }
 
     long processedDeletions() {

@@ -10,45 +10,53 @@ import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.StoredRecord;
+import io.holdfast.v1.TopicPartition;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A partition that the member of a stream owns: how far it is delivered, processed and committed. It runs in the steps of that stream. */
-final class MemberPartition extends DeliveredTopic {
+final class MemberPartition {
     private static final long NONE = -1;
 
     private final DeliveringCall<?> call;
     private final DeliveryWindow window;
     private final Consumer<ConsumeResponse.Builder> client;
     private final Ownership ownership;
+    private final TopicPartition name;
     private final Start start;
     private final int number;
-    /** The offsets after the last record that the client has got, and has acknowledged. */
-    private long delivered;
-
-    private long processed;
+    private final DeliveryWindow.Progress progress = new DeliveryWindow.Progress();
+    private Reads reads;
     private long committed = NONE;
     /** The last report of deleted records: its number in the stream, and the offset after them. */
     private long deletion;
 
     private long deletedUntil;
     private boolean isLookingUp;
+    private boolean isFollowed;
     private boolean isRevoked;
+    private boolean isSuperseded;
 
     MemberPartition(
             DeliveringCall<?> call,
             AssignedPartition assigned,
             DeliveryWindow window,
             Consumer<ConsumeResponse.Builder> client) {
-        super(call, assigned.getOwnership().getPartition());
         this.call = call;
         this.window = window;
         this.client = client;
         this.ownership = assigned.getOwnership();
+        this.name = AnnouncedPartitions.withoutId(ownership.getPartition());
         this.start = assigned.getStart();
-        this.number = ownership.getPartition().getPartition();
+        this.number = name.getPartition();
+        this.reads = new Reads();
+    }
+
+    /** Without the id of the topic. */
+    TopicPartition name() {
+        return name;
     }
 
     /**
@@ -57,12 +65,12 @@ final class MemberPartition extends DeliveredTopic {
      * @param commit is called if the group has no offset. Delivery waits for that commit, so that the next owner cannot start later
      */
     void begin(Runnable commit) {
-        if (isLookingUp || !next().isEmpty()) {
+        if (isLookingUp || next() != NONE) {
             return;
         }
         if (start.hasOffset()) {
-            next().put(number, start.getOffset());
-            committed(start.getOffset());
+            continueAt(start.getOffset());
+            committed = start.getOffset();
             return;
         }
         isLookingUp = true;
@@ -72,23 +80,63 @@ final class MemberPartition extends DeliveredTopic {
                 .whenComplete((offset, failure) -> call.inOrder(() -> {
                     isLookingUp = false;
                     if (failure == null && !isRevoked) {
-                        next().put(number, offset);
+                        continueAt(offset);
                         commit.run();
                     }
                 }));
     }
 
-    /** When the client has acknowledged everything, it also passes the offsets that have no records. */
-    private long position() {
-        return awaitsAcknowledgement() ? processed : next().getOrDefault(number, NONE);
+    private long next() {
+        return reads.next().getOrDefault(number, NONE);
     }
 
-    private boolean awaitsAcknowledgement() {
-        return processed < delivered || (window.processedDeletions() < deletion && processed <= deletedUntil);
+    /** Stops the reads until {@link #deliver}. The follower ignores those in progress, because they belong to another source. */
+    private void continueAt(long offset) {
+        if (isFollowed) {
+            isFollowed = false;
+            reads.stop();
+            reads = new Reads();
+        }
+        reads.next().put(number, offset);
+    }
+
+    /** Starts or stops the reads. */
+    void deliver(boolean isWanted) {
+        if (isWanted && committed != NONE && !isRevoked && !isSuperseded) {
+            isFollowed = true;
+            call.follower.add(reads, number);
+        } else if (isFollowed) {
+            continueAt(next());
+        }
+    }
+
+    /** Follows a rewind of the window, before which {@link #awaitsAcknowledgement} was true. */
+    void rewound() {
+        if (deletion > window.sentDeletions()) {
+            deletion = 0;
+            deletedUntil = 0;
+        }
+        continueAt(Math.max(progress.delivered, deletedUntil));
+    }
+
+    void tick() {
+        if (isFollowed) {
+            reads.tick();
+        }
+    }
+
+    /** When the client has acknowledged everything, it also passes the offsets that have no records. */
+    private long position() {
+        return awaitsAcknowledgement() ? progress.processed : next();
+    }
+
+    boolean awaitsAcknowledgement() {
+        return progress.processed < progress.delivered
+                || (window.processedDeletions() < deletion && progress.processed <= deletedUntil);
     }
 
     Optional<OffsetCommit> uncommitted() {
-        return position() > committed
+        return position() > committed && !isSuperseded
                 ? Optional.of(OffsetCommit.newBuilder()
                         .setOwnership(ownership)
                         .setOffset(position())
@@ -98,63 +146,75 @@ final class MemberPartition extends DeliveredTopic {
 
     void committed(long offset) {
         committed = offset;
-        if (!isRevoked) {
-            call.follower.add(this, number);
-        }
     }
 
     void revoke() {
         isRevoked = true;
-        stop();
+        deliver(false);
+    }
+
+    /** A seek has ended this ownership, so the group would refuse its commits. */
+    void supersede() {
+        isSuperseded = true;
     }
 
     boolean mayBeReleased() {
-        return isRevoked && processed == delivered && position() <= committed;
+        return isRevoked
+                && progress.processed == progress.delivered
+                && uncommitted().isEmpty();
     }
 
-    /** The group assigns a new partition only when its parent is processed. */
-    @Override
-    public LogFollower.@Nullable Parent parent(int partition) {
-        return null;
-    }
-
-    @Override
-    void limit(ReadRequest.Builder read) {
-        read.setRecordsMax(room());
-    }
-
-    /** The window can have shrunk since the follower has asked for it. */
-    private int room() {
-        return Math.max(1, window.room());
-    }
-
-    @Override
-    public void send(int partition, ReadResponse read) {
-        List<StoredRecord> records = read.getRecordsList().subList(0, Math.min(room(), read.getRecordsCount()));
-        long[] offsets = records.stream().mapToLong(StoredRecord::getOffset).toArray();
-        window.add(
-                offsets,
-                records.stream().mapToInt(StoredRecord::getSerializedSize).sum(),
-                offset -> processed = offset);
-        delivered = offsets[offsets.length - 1] + 1;
-        next().put(number, records.size() == read.getRecordsCount() ? read.getNextOffset() : delivered);
-        client.accept(response().addAllRecords(records));
-    }
-
-    @Override
-    void report(DeletedRecords deleted) {
+    /** Call it before a response, with the offset at which the read began. */
+    private void beginResponse(long offset) {
         if (!awaitsAcknowledgement()) {
-            delivered = deleted.getFromOffset();
-            processed = delivered;
+            progress.delivered = offset;
+            progress.processed = offset;
         }
-        deletion = window.addDeletion();
-        deletedUntil = deleted.getUntilOffset();
-        client.accept(response().setDeleted(deleted));
     }
 
     private ConsumeResponse.Builder response() {
-        return ConsumeResponse.newBuilder()
-                .setTopic(ownership.getPartition().getTopic())
-                .setOwnershipEpoch(ownership.getOwnershipEpoch());
+        return ConsumeResponse.newBuilder().setTopic(name.getTopic()).setOwnershipEpoch(ownership.getOwnershipEpoch());
+    }
+
+    private final class Reads extends DeliveredTopic {
+        Reads() {
+            super(call, ownership.getPartition());
+        }
+
+        /** The group assigns a new partition only when its parent is processed. */
+        @Override
+        public LogFollower.@Nullable Parent parent(int partition) {
+            return null;
+        }
+
+        @Override
+        void limit(ReadRequest.Builder read) {
+            read.setRecordsMax(room());
+        }
+
+        /** The window can have shrunk since the follower has asked for it. */
+        private int room() {
+            return Math.max(1, window.room());
+        }
+
+        @Override
+        public void send(int partition, ReadResponse read) {
+            List<StoredRecord> records = read.getRecordsList().subList(0, Math.min(room(), read.getRecordsCount()));
+            beginResponse(MemberPartition.this.next());
+            window.add(
+                    records.stream().mapToLong(StoredRecord::getOffset).toArray(),
+                    records.stream().mapToInt(StoredRecord::getSerializedSize).sum(),
+                    progress);
+            next().put(number, records.size() == read.getRecordsCount() ? read.getNextOffset() : progress.delivered);
+            client.accept(response().addAllRecords(records));
+        }
+
+        @Override
+        void report(DeletedRecords deleted) {
+            beginResponse(deleted.getFromOffset());
+            deletion = window.addDeletion();
+            deletedUntil = deleted.getUntilOffset();
+            client.accept(response().setDeleted(deleted));
+        }
     }
 }

@@ -17,6 +17,10 @@ import io.holdfast.v1.HeartbeatResponse;
 import io.holdfast.v1.LeaveConsumerGroupRequest;
 import io.holdfast.v1.OffsetCommit;
 import io.holdfast.v1.Ownership;
+import io.holdfast.v1.SeekConsumerGroupRequest;
+import io.holdfast.v1.SeekTarget;
+import io.holdfast.v1.SoughtOffset;
+import io.holdfast.v1.TopicPartition;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -42,6 +46,7 @@ final class MemberSession {
 
     private final DeliveringCall<?> call;
     private final ConsumeOpen open;
+    private final Duration handOverTimeout;
     private final Collection<Ownership> owned;
     private final Consumer<List<AssignedPartition>> onAssigned;
     private final String id = UUID.randomUUID().toString();
@@ -54,16 +59,19 @@ final class MemberSession {
     private volatile long validUntilNanos;
 
     /**
+     * @param handOverTimeout for how long the member may keep a revoked partition
      * @param owned a view of the partitions that the member has not released
      * @param onAssigned gets the answer to each heartbeat
      */
     MemberSession(
             DeliveringCall<?> call,
             ConsumeOpen open,
+            Duration handOverTimeout,
             Collection<Ownership> owned,
             Consumer<List<AssignedPartition>> onAssigned) {
         this.call = call;
         this.open = open;
+        this.handOverTimeout = handOverTimeout;
         this.owned = owned;
         this.onAssigned = onAssigned;
         this.validUntilNanos = call.shared.timer().nanoTime() + JOIN_PATIENCE.toNanos();
@@ -94,6 +102,7 @@ final class MemberSession {
                 .addAllTopics(open.getTopicsList())
                 .addAllOwned(owned)
                 .setSeenVersion(seenVersion)
+                .setProcessingTimeout(Durations.fromNanos(handOverTimeout.toNanos()))
                 .setWait(Durations.fromNanos(wait.toNanos()));
         HeartbeatRequest request = open.hasCreateWith()
                 ? fields.setCreateWith(open.getCreateWith()).build()
@@ -152,6 +161,18 @@ final class MemberSession {
                         }
                     }
                 });
+    }
+
+    /** Sets offsets of the group, and completes with their partitions. */
+    CompletableFuture<List<TopicPartition>> seek(List<SeekTarget> targets) {
+        SeekConsumerGroupRequest request = SeekConsumerGroupRequest.newBuilder()
+                .setName(open.getGroup())
+                .addAllTargets(targets)
+                .build();
+        return repeated(() -> once(ConsumerGroupServiceGrpc.getSeekConsumerGroupMethod(), request, ATTEMPT), () -> true)
+                .thenApply(response -> response.getPartitionsList().stream()
+                        .map(SoughtOffset::getPartition)
+                        .toList());
     }
 
     /** Commits, and then leaves the group in any case. Completes like the commit. */

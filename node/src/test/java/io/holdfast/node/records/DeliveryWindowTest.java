@@ -2,9 +2,9 @@ package io.holdfast.node.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.node.records.DeliveryWindow.Progress;
 import io.holdfast.node.request.ConnectionMemory;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -18,7 +18,7 @@ class DeliveryWindowTest {
 
     private int roundTrip() {
         int room = window.room();
-        window.add(new long[room], room, offset -> {});
+        window.add(new long[room], room, new Progress());
         assertThat(window.room()).isZero();
         window.acknowledge(window.processed() + room);
         return room;
@@ -37,7 +37,7 @@ class DeliveryWindowTest {
     @Test
     void shouldStaySmallForASlowClient() {
         for (int processed = 1; processed <= 5; processed++) {
-            window.add(new long[window.room()], 0, offset -> {});
+            window.add(new long[window.room()], 0, new Progress());
             pass(10);
             window.acknowledge(processed);
             assertThat(window.room()).isBetween(1, 2);
@@ -57,30 +57,58 @@ class DeliveryWindowTest {
     void shouldLimitTheBytesOfLargeRecords() {
         IntStream.range(0, 10).forEach(i -> roundTrip());
 
-        window.add(new long[8], 8 << 20, offset -> {});
+        window.add(new long[8], 8 << 20, new Progress());
 
         assertThat(window.room()).isZero();
     }
 
     @Test
     void shouldTurnACountIntoTheOffsetsOfPartitions() {
-        Map<String, Long> reached = new HashMap<>();
-        window.add(new long[] {3, 9}, 0, offset -> reached.put("a", offset));
-        window.add(new long[] {40, 45, 46}, 0, offset -> reached.put("b", offset));
+        Progress a = new Progress();
+        Progress b = new Progress();
+        window.add(new long[] {3, 9}, 0, a);
+        window.add(new long[] {40, 45, 46}, 0, b);
 
         window.acknowledge(3);
         window.acknowledge(1);
 
-        assertThat(reached).isEqualTo(Map.of("a", 10L, "b", 41L));
+        assertThat(List.of(a.processed, b.processed)).containsExactly(10L, 41L);
         assertThat(memory.share().used()).isPositive();
         window.close();
         assertThat(memory.share().used()).isZero();
     }
 
     @Test
+    void shouldLimitTheBytesOfAChosenWindowToo() {
+        DeliveryWindow chosen = new DeliveryWindow(1_000, ConnectionMemory.UNLIMITED, nanos::get);
+
+        chosen.add(new long[8], 8 << 20, new Progress());
+
+        assertThat(chosen.room()).isZero();
+    }
+
+    @Test
+    void shouldTakeBackTheRecordsThatAreNotKept() {
+        Progress a = new Progress();
+        Progress b = new Progress();
+        b.processed = 40;
+        window.add(new long[] {3, 9, 12}, 0, a);
+        window.add(new long[] {40, 45}, 0, b);
+        window.acknowledge(1);
+
+        window.rewind(2, 0);
+
+        assertThat(List.of(a.delivered, b.delivered)).containsExactly(10L, 40L);
+        window.add(new long[] {40}, 0, b);
+        window.acknowledge(3);
+        assertThat(List.of(a.processed, b.processed)).containsExactly(10L, 41L);
+        assertThat(memory.share().used()).isZero();
+    }
+
+    @Test
     void shouldCountAStallOnlyWhileTheClientHasRecords() {
         pass(100);
-        window.add(new long[2], 0, offset -> {});
+        window.add(new long[2], 0, new Progress());
         pass(7);
         assertThat(window.stalled()).hasSeconds(7);
 
