@@ -28,14 +28,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
-/** A producer, a reader, a consumer group and a worker in each language, all on one topic. */
+/** A client for each role in each language. The producers and the receivers share one topic. */
 final class AllClients {
     static final String TOPIC = "orders";
 
     private static final int KEYS = 16;
     private static final int ROUND_MS = 500;
+    private static final int CALL_PAUSE_MS = 20;
     private static final int BURST_RECORDS = 20;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -43,7 +45,12 @@ final class AllClients {
     private final String addresses;
     private final Path folder;
     private final Random random;
+    private final Set<Role> roles;
     private final History history;
+    private final List<SingleCalls> callers = new ArrayList<>();
+    /** The topics to which transactions copy the records. */
+    private final List<String> copies = new ArrayList<>();
+
     private final List<Driver> drivers = new ArrayList<>();
     private final Map<String, Driver> producers = new TreeMap<>();
     private final Map<Long, Sent> sent = new ConcurrentHashMap<>();
@@ -54,7 +61,8 @@ final class AllClients {
 
     private record Sent(String key, long process) {}
 
-    AllClients(HoldfastClient admin, String addresses, Path folder, long seed) throws IOException {
+    AllClients(HoldfastClient admin, String addresses, Path folder, long seed, Set<Role> roles) throws IOException {
+        this.roles = roles;
         this.admin = admin;
         this.folder = folder;
         this.addresses = addresses;
@@ -64,28 +72,46 @@ final class AllClients {
 
     /** @param program empty for the Java client */
     void start(String language, List<String> program) throws IOException {
-        for (Role role : Role.values()) {
+        for (Role role : roles) {
             String name = language + "-" + role.name().toLowerCase(Locale.ROOT);
-            if (role == Role.WORK) {
-                admin.queueGroups()
-                        .create(
-                                TOPIC,
-                                name,
-                                QueueGroupConfig.builder()
-                                        .lease(Duration.ofSeconds(10))
-                                        .failuresMax(1000)
-                                        .build());
-            }
-            Driver.Task task = new Driver.Task(role, addresses, TOPIC, name, line -> printed(name, role, line));
-            Driver driver = program.isEmpty()
-                    ? new JavaDriver(task)
-                    : new ProcessDriver(program, task, folder.resolve(name + ".log"));
-            drivers.add(driver);
-            if (role == Role.PRODUCE) {
-                producers.put(name, driver);
+            Driver.Launcher launcher = (topic, output) -> {
+                Driver.Task task = new Driver.Task(role, addresses, topic, name, output);
+                return program.isEmpty()
+                        ? new JavaDriver(task)
+                        : new ProcessDriver(program, task, folder.resolve(name + ".log"));
+            };
+            if (role == Role.PREPARE || role == Role.REQUEST) {
+                callers.add(new SingleCalls(admin, role, name, launcher));
             } else {
-                received.put(name, ConcurrentHashMap.newKeySet());
+                start(role, name, launcher);
             }
+        }
+    }
+
+    private void start(Role role, String name, Driver.Launcher launcher) throws IOException {
+        Consumer<String> output = line -> printed(name, role, line);
+        if (role != Role.PRODUCE) {
+            received.put(name, ConcurrentHashMap.newKeySet());
+        }
+        if (role == Role.WORK || role == Role.SETTLE) {
+            admin.queueGroups()
+                    .create(
+                            TOPIC,
+                            name,
+                            QueueGroupConfig.builder()
+                                    .lease(Duration.ofSeconds(10))
+                                    .failuresMax(1000)
+                                    .build());
+        }
+        if (role == Role.TRANSFER || role == Role.SETTLE) {
+            admin.topics().create(name, 2, admin.cluster().describe().nodes().size());
+            copies.add(name);
+            drivers.add(new JavaDriver(new Driver.Task(Role.READ, addresses, name, "", output)));
+        }
+        Driver driver = launcher.start(TOPIC, output);
+        drivers.add(driver);
+        if (role == Role.PRODUCE) {
+            producers.put(name, driver);
         }
     }
 
@@ -101,7 +127,7 @@ final class AllClients {
             responses.release();
         } else {
             String f = switch (role) {
-                case READ -> KeyOrderChecker.FOLLOW;
+                case READ, SUBSCRIBE, TRANSFER -> KeyOrderChecker.FOLLOW;
                 case CONSUME -> KeyOrderChecker.CONSUME;
                 default -> KeyOrderChecker.WORK;
             };
@@ -119,6 +145,18 @@ final class AllClients {
         done.get();
         sendRound();
         awaitHandled(step, true);
+        for (SingleCalls caller : callers) {
+            // The first result can be from before the step.
+            long count = caller.completed() + 2;
+            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            while (caller.completed() < count) {
+                assertThat(deadline - System.nanoTime())
+                        .as("time for %s after '%s'", caller.name(), step)
+                        .isPositive();
+                call();
+                Thread.sleep(CALL_PAUSE_MS);
+            }
+        }
     }
 
     private void sendRound() throws IOException, InterruptedException {
@@ -136,7 +174,14 @@ final class AllClients {
                 .isTrue();
     }
 
+    private synchronized void call() throws IOException {
+        for (SingleCalls caller : callers) {
+            caller.call();
+        }
+    }
+
     private synchronized void send(int records) throws IOException {
+        call();
         for (Map.Entry<String, Driver> producer : producers.entrySet()) {
             for (int i = 0; i < records; i++) {
                 long value = sent.size();
@@ -184,11 +229,26 @@ final class AllClients {
     /** Closes the clients, reads the topic, and checks the history. */
     void finish() throws Exception {
         awaitHandled("the last record", false);
+        for (SingleCalls caller : callers) {
+            caller.finish(PATIENCE);
+        }
         for (Driver driver : drivers) {
             driver.finish();
         }
+        List<Long> stored = stored(admin, TOPIC);
+        history.observe(KeyOrderChecker.STORED, List.of("final-reader", stored));
+        history.close();
+
+        assertThat(Checkers.check(history.file()).get(0).examples()).isEmpty();
+        assertThat(wrongLines).isEmpty();
+        assertThat(stored).hasSize(sent.size());
+        copies.forEach(topic ->
+                assertThat(stored(admin, topic)).as(topic).hasSameSizeAs(stored).doesNotHaveDuplicates());
+    }
+
+    static List<Long> stored(HoldfastClient admin, String topic) {
         List<Long> stored = new ArrayList<>();
-        try (Reader reader = admin.newReader(ReaderSettings.of(TOPIC))) {
+        try (Reader reader = admin.newReader(ReaderSettings.of(topic))) {
             while (!reader.isFinished()) {
                 ReceivedRecord record = reader.poll(Duration.ofMillis(ROUND_MS));
                 if (record != null) {
@@ -196,11 +256,6 @@ final class AllClients {
                 }
             }
         }
-        history.observe(KeyOrderChecker.STORED, List.of("final-reader", stored));
-        history.close();
-
-        assertThat(Checkers.check(history.file()).get(0).examples()).isEmpty();
-        assertThat(wrongLines).isEmpty();
-        assertThat(stored).hasSize(sent.size());
+        return stored;
     }
 }

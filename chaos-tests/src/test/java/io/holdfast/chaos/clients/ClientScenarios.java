@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 
@@ -51,7 +52,8 @@ final class ClientScenarios {
             String addresses = String.join(",", environment.clients().addresses());
             try (HoldfastClient admin = HoldfastClient.connect(
                     ClientSettings.builder(addresses).requestTimeout(PATIENCE).build())) {
-                AllClients clients = new AllClients(admin, addresses, folder, Long.parseLong(args[1]));
+                AllClients clients = new AllClients(
+                        admin, addresses, folder, Long.parseLong(args[1]), EnumSet.allOf(Driver.Role.class));
                 new ClientScenarios(environment, admin, clients).run(folder, Boolean.parseBoolean(args[2]));
             }
         } catch (Exception | AssertionError e) {

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The clients of all languages run at once, while nodes are killed and cut off, and partitions are added. Each record is stored once and in
- * the order of its key, readers get it once, and groups and workers skip none.
+ * the order of its key, readers and subscribers get it once, and groups and workers skip none. Transactions copy it once. Requests get
+ * their replies, and prepared records their decisions.
  */
 @Tag("alone")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)

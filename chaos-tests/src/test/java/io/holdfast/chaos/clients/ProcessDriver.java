@@ -23,7 +23,7 @@ final class ProcessDriver implements Driver {
         this.errors = errors;
         List<String> command = new ArrayList<>(program);
         command.addAll(List.of(task.role().name().toLowerCase(Locale.ROOT), task.addresses(), task.topic()));
-        if (task.role() == Role.CONSUME || task.role() == Role.WORK) {
+        if (task.role().hasGroup) {
             command.add(task.group());
         }
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors.toFile());

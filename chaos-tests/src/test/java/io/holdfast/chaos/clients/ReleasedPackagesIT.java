@@ -4,6 +4,7 @@ import io.holdfast.chaos.upgrade.Release;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.testing.HoldfastExtension;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -29,7 +30,8 @@ class ReleasedPackagesIT {
 
         try (HoldfastClient admin = HoldfastClient.connect(NODE.address())) {
             admin.topics().create(AllClients.TOPIC, 2, 1);
-            AllClients clients = new AllClients(admin, NODE.address(), folder, 1);
+            AllClients clients = new AllClients(
+                    admin, NODE.address(), folder, 1, EnumSet.range(Driver.Role.PRODUCE, Driver.Role.WORK));
             packages.start(clients);
             clients.sendThrough("start", CompletableFuture.completedFuture(null));
 
