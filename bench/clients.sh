@@ -44,11 +44,6 @@ measure() {
   [ "$round" -lt 1 ] || echo "$printed" >> "$results/$1.$2"
 }
 
-# median FILE COLUMN
-median() {
-  cut -d ' ' -f "$2" "$results/$1" | sort -n | awk '{ all[NR] = $1 } END { print (all[int((NR + 1) / 2)] + all[int(NR / 2) + 1]) / 2 }'
-}
-
 note_memory() {
   for producer in $producers; do
     awk '/VmRSS/ { printf " %d |", $2 / 1024 }' "/proc/${producer#*:}/status" >> "$results/${producer%:*}.memory"
@@ -100,6 +95,6 @@ echo
 echo "| client | produce, records/s | µs each | consume, records/s | µs each | MiB before the outage | after $((outage / 2)) s | after $outage s |"
 echo "|---|--:|--:|--:|--:|--:|--:|--:|"
 for client in $clients; do
-  printf '| %s | %.0f | %.1f | %.0f | %.1f |%s\n' "$client" "$(median "$client.produce" 1)" "$(median "$client.produce" 2)" \
-    "$(median "$client.consume" 1)" "$(median "$client.consume" 2)" "$(cat "$results/$client.memory")"
+  printf '| %s | %.0f | %.1f | %.0f | %.1f |%s\n' "$client" "$(column_median "$client.produce" 1)" "$(column_median "$client.produce" 2)" \
+    "$(column_median "$client.consume" 1)" "$(column_median "$client.consume" 2)" "$(cat "$results/$client.memory")"
 done

@@ -140,6 +140,11 @@ load() {
     { cat "$work/load-$system.log" >&2; exit 1; }
 }
 
+# column_median FILE COLUMN: of a file in $results.
+column_median() {
+  cut -d ' ' -f "$2" "$results/$1" | sort -n | awk '{ all[NR] = $1 } END { print (all[int((NR + 1) / 2)] + all[int(NR / 2) + 1]) / 2 }'
+}
+
 say() { echo "$(date +%H:%M:%S) $*" >&2; }
 
 # Process ids of the cluster, in the form of --server-pid.
