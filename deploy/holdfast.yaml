@@ -253,9 +253,6 @@ temporary:
   # Heap for the messages of all temporary queues that were declared on this node. The last eighth is reserved for small queues,
   # and for users who hold little.
   node-memory: 128MiB
-  # What happens to persistent messages for a slow subscriber of JMS or STOMP that is not durable. false: their publishers wait.
-  # true: the subscriber loses the oldest ones, which become dead letters.
-  evict-persistent: false
 
 push:
   # Hosts to which queue groups may send their records, separated by commas: HOST, HOST:PORT, *.DOMAIN, or * for all. Without a
@@ -301,6 +298,9 @@ legacy:
   # Accept a record that a delayed exchange would get from its topic with a delay above 365 days, and cut the delay. Otherwise
   # the node refuses the record.
   cut-delays: false
+  # Let a slow subscriber of JMS or STOMP that is not durable lose its oldest persistent messages, which become dead letters.
+  # Otherwise their publishers wait.
+  evict-persistent: false
   # If a record is too large for the frames of a client, send an empty message with the property HOLDFAST_OMITTED_BYTES in its
   # place. Otherwise the reader stops at the record with an error.
   oversized-placeholders: false

@@ -92,7 +92,6 @@ public enum Setting {
     LIVE_NODE_PENDING("live.node-pending", "128MiB"),
     TEMPORARY_QUEUE_MEMORY("temporary.queue-memory", "64MiB"),
     TEMPORARY_NODE_MEMORY("temporary.node-memory", "128MiB"),
-    TEMPORARY_EVICT_PERSISTENT("temporary.evict-persistent", "false"),
     PUSH_ALLOWED_HOSTS("push.allowed-hosts", ""),
     SECURITY("security", ""),
     SECURITY_CERTIFICATES("security.certificates", ""),
@@ -103,6 +102,7 @@ public enum Setting {
     SECURITY_TOKENS_USER_CLAIM("security.tokens.user-claim", "sub"),
     SECURITY_TOKENS_USER_PREFIX("security.tokens.user-prefix", ""),
     LEGACY_CUT_DELAYS("legacy.cut-delays", "false"),
+    LEGACY_EVICT_PERSISTENT("legacy.evict-persistent", "false"),
     LEGACY_OVERSIZED_PLACEHOLDERS("legacy.oversized-placeholders", "false"),
     LEGACY_ROCKETMQ_LOOKUPS_CREATE("legacy.rocketmq-lookups-create", "false"),
     SHUTDOWN_TIMEOUT("shutdown.timeout", "10s");

@@ -10,6 +10,6 @@ public record TemporaryLimits(long queueBytesMax, long nodeBytesMax, boolean evi
         return new TemporaryLimits(
                 read.size(Setting.TEMPORARY_QUEUE_MEMORY, 64 << 10, Integer.MAX_VALUE),
                 read.size(Setting.TEMPORARY_NODE_MEMORY, 1 << 20, Integer.MAX_VALUE),
-                read.isTrue(Setting.TEMPORARY_EVICT_PERSISTENT));
+                read.isTrue(Setting.LEGACY_EVICT_PERSISTENT));
     }
 }
