@@ -125,14 +125,12 @@ class ArchitectureTest {
                 .check(classes);
     }
 
-    /** A node checks only the members of that list when it starts. */
+    /** A node checks the members that these classes open when it starts. */
     @Test
-    void shouldReachPrivatePartsOfRatisOnlyThroughOneList() {
+    void shouldReachPrivatePartsOfLibrariesOnlyInGuardedPlaces() {
         noClasses()
                 .that()
-                .resideInAPackage("io.holdfast.consensus..")
-                .and()
-                .haveNameNotMatching(".*\\.(RatisMember|DeleteOnExitList)(\\$.*)?")
+                .haveNameNotMatching(".*\\.(RatisMember|DeleteOnExitList|LibraryField)(\\$.*)?")
                 .should()
                 .accessTargetWhere(DescribedPredicate.describe(
                         "a private member is opened",

@@ -20,6 +20,7 @@ public final class Amqp10Gateway implements CommandGateway {
     private final OpenConnections<Amqp10Connection> connections;
 
     public Amqp10Gateway(JmsContext shared, CommandGateway older) {
+        UnsettledDeliveries.checkLibrary();
         this.shared = shared;
         this.older = older;
         connections = new OpenConnections<>(shared.metrics().connections());

@@ -1,6 +1,6 @@
 package io.holdfast.protocols.jms.amqp10;
 
-import java.lang.reflect.Field;
+import io.holdfast.protocols.jms.LibraryField;
 import org.apache.qpid.protonj2.engine.IncomingDelivery;
 import org.apache.qpid.protonj2.engine.Receiver;
 import org.apache.qpid.protonj2.engine.Sender;
@@ -22,31 +22,36 @@ import org.jspecify.annotations.Nullable;
  * for an overflow of the ids. Each piece would then keep 2 KB in each map, and the settlement of a range would stop at the first such message.
  */
 final class UnsettledDeliveries extends UnsettledMap<ProtonOutgoingDelivery> {
-    private static final Field OUTGOING = field(ProtonSession.class, "outgoingWindow");
-    private static final Field OF_OUTGOING = field(ProtonSessionOutgoingWindow.class, "unsettled");
-    private static final Field OF_SENDER = field(ProtonSender.class, "unsettled");
-    private static final Field SENT_ID = field(ProtonOutgoingDelivery.class, "deliveryId");
-    private static final Field INCOMING = field(ProtonSession.class, "incomingWindow");
-    private static final Field OF_INCOMING = field(ProtonSessionIncomingWindow.class, "unsettled");
-    private static final Field RECEIVED_ID = field(ProtonIncomingDelivery.class, "deliveryId");
+    private static final LibraryField OUTGOING = new LibraryField(ProtonSession.class, "outgoingWindow");
+    private static final LibraryField OF_OUTGOING = new LibraryField(ProtonSessionOutgoingWindow.class, "unsettled");
+    private static final LibraryField OF_SENDER = new LibraryField(ProtonSender.class, "unsettled");
+    private static final LibraryField SENT_ID = new LibraryField(ProtonOutgoingDelivery.class, "deliveryId");
+    private static final LibraryField INCOMING = new LibraryField(ProtonSession.class, "incomingWindow");
+    private static final LibraryField OF_INCOMING = new LibraryField(ProtonSessionIncomingWindow.class, "unsettled");
+    private static final LibraryField RECEIVED_ID = new LibraryField(ProtonIncomingDelivery.class, "deliveryId");
 
     private UnsettledDeliveries() {
         super(delivery -> id(SENT_ID, delivery));
     }
 
+    /** Fails unless this version of protonj2 has the fields. */
+    static void checkLibrary() {
+        // The first call of a method initializes the class.
+    }
+
     /** Call it before the first delivery. */
     static void install(Session session) {
-        replace(OF_OUTGOING, read(OUTGOING, session));
+        OF_OUTGOING.set(OUTGOING.get(session), new UnsettledDeliveries());
     }
 
     static void install(Sender sender) {
-        replace(OF_SENDER, sender);
+        OF_SENDER.set(sender, new UnsettledDeliveries());
     }
 
     /** Otherwise the session keeps the unsettled deliveries of an ended link, and with them the link. */
     static void forget(Sender sender) {
-        UnsettledDeliveries ofSession = (UnsettledDeliveries) read(OF_OUTGOING, read(OUTGOING, sender.getSession()));
-        ((UnsettledDeliveries) read(OF_SENDER, sender)).forEach((id, delivery) -> ofSession.remove(id));
+        UnsettledDeliveries ofSession = (UnsettledDeliveries) OF_OUTGOING.get(OUTGOING.get(sender.getSession()));
+        ((UnsettledDeliveries) OF_SENDER.get(sender)).forEach((id, delivery) -> ofSession.remove(id));
     }
 
     static void forget(Receiver receiver) {
@@ -62,7 +67,7 @@ final class UnsettledDeliveries extends UnsettledMap<ProtonOutgoingDelivery> {
     }
 
     private static void forget(IncomingDelivery delivery) {
-        Object ofSession = read(OF_INCOMING, read(INCOMING, delivery.getLink().getSession()));
+        Object ofSession = OF_INCOMING.get(INCOMING.get(delivery.getLink().getSession()));
         ((UnsettledMap<?>) ofSession).remove(id(RECEIVED_ID, delivery));
     }
 
@@ -71,33 +76,7 @@ final class UnsettledDeliveries extends UnsettledMap<ProtonOutgoingDelivery> {
         return delivery.getTransferCount() == 0 ? super.put(id, delivery) : delivery;
     }
 
-    private static int id(Field id, Object delivery) {
-        return ((Long) read(id, delivery)).intValue();
-    }
-
-    private static Field field(Class<?> owner, String name) {
-        try {
-            Field field = owner.getDeclaredField(name);
-            field.setAccessible(true);
-            return field;
-        } catch (NoSuchFieldException e) {
-            throw new LinkageError("this version of protonj2 is not supported", e);
-        }
-    }
-
-    private static Object read(Field field, Object owner) {
-        try {
-            return field.get(owner);
-        } catch (IllegalAccessException e) {
-            throw new LinkageError("cannot read " + field, e);
-        }
-    }
-
-    private static void replace(Field map, Object owner) {
-        try {
-            map.set(owner, new UnsettledDeliveries());
-        } catch (IllegalAccessException e) {
-            throw new LinkageError("start Java with --enable-final-field-mutation=ALL-UNNAMED", e);
-        }
+    private static int id(LibraryField id, Object delivery) {
+        return ((Long) id.get(delivery)).intValue();
     }
 }

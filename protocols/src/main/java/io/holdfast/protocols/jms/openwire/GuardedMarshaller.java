@@ -1,12 +1,12 @@
 package io.holdfast.protocols.jms.openwire;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.protocols.jms.LibraryField;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * a limit. So it gets only the structures that clients need, none of which can hold an exception, except for an acknowledgement.
  */
 record GuardedMarshaller(DataStreamMarshaller own) implements DataStreamMarshaller {
+    private static final LibraryField MARSHALLERS = new LibraryField(OpenWireFormat.class, "dataMarshallers");
     private static final int STRUCTURES_MAX = 100;
     private static final Set<Byte> ALLOWED = Set.of(
             CommandTypes.WIREFORMAT_INFO,
@@ -78,27 +79,26 @@ record GuardedMarshaller(DataStreamMarshaller own) implements DataStreamMarshall
         }
     }
 
+    /** Fails unless this version of ActiveMQ's client has the field. */
+    static void checkLibrary() {
+        // The first call of a method initializes the class.
+    }
+
     /** The codec has no API for this, and shares its own table with the clients in this process. */
     static DataStreamMarshaller[] install(OpenWireFormat format) {
-        try {
-            Field field = OpenWireFormat.class.getDeclaredField("dataMarshallers");
-            field.setAccessible(true);
-            DataStreamMarshaller[] original = (DataStreamMarshaller[]) field.get(format);
-            DataStreamMarshaller[] guarded = BY_VERSION.computeIfAbsent(
-                    format.getVersion(),
-                    version -> Arrays.stream(original)
-                            .map(own -> own == null
-                                    ? null
-                                    : new GuardedMarshaller(
-                                            own.getDataStructureType() == CommandTypes.MESSAGE_ACK
-                                                    ? new AckWithPlainCause()
-                                                    : own))
-                            .toArray(DataStreamMarshaller[]::new));
-            field.set(format, guarded);
-            return guarded;
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of activemq-client cannot be made safe", e);
-        }
+        DataStreamMarshaller[] original = (DataStreamMarshaller[]) MARSHALLERS.get(format);
+        DataStreamMarshaller[] guarded = BY_VERSION.computeIfAbsent(
+                format.getVersion(),
+                version -> Arrays.stream(original)
+                        .map(own -> own == null
+                                ? null
+                                : new GuardedMarshaller(
+                                        own.getDataStructureType() == CommandTypes.MESSAGE_ACK
+                                                ? new AckWithPlainCause()
+                                                : own))
+                        .toArray(DataStreamMarshaller[]::new));
+        MARSHALLERS.set(format, guarded);
+        return guarded;
     }
 
     /** An acknowledgement is the same in all versions. Of its cause, only the message is used, and not the name of the class. */

@@ -13,6 +13,7 @@ public final class OpenWireGateway implements CommandGateway {
     private final OpenConnections<OpenWireConnection> connections;
 
     public OpenWireGateway(JmsContext shared, Takeovers takeovers) {
+        GuardedMarshaller.checkLibrary();
         this.takeovers = takeovers;
         this.shared = shared;
         connections = new OpenConnections<>(shared.metrics().connections());
