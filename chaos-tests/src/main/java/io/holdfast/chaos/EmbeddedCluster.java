@@ -2,8 +2,10 @@ package io.holdfast.chaos;
 
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.cli.local.LocalNode;
+import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.node.Node;
 import io.holdfast.node.config.ConfigSource;
+import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.storage.log.MemoryFolders;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -165,6 +167,12 @@ public final class EmbeddedCluster extends RunningCluster {
     /** Waits until a node has caught up. */
     public void awaitReady(int nodeId) {
         await("node " + nodeId + " to be ready", PATIENCE, nodes.get(nodeId - 1)::isReady);
+    }
+
+    /** A node's replica of the first partition of a topic. */
+    PartitionReplica replica(int nodeId, String topic) {
+        ClusterState state = nodes.get(nodeId - 1).state();
+        return state.requireReplica(state.group(topic, 0));
     }
 
     /** Only a kill counts, not a {@link #stop}. */

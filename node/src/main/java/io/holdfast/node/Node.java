@@ -16,11 +16,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +49,8 @@ public final class Node implements Closeable {
     private volatile Runnable drain = () -> {};
     /** Disconnects the node, and then runs its argument. */
     private volatile Consumer<Runnable> disconnect = Runnable::run;
+
+    private volatile @Nullable ClusterState served;
 
     private Node(NodeConfig config, Consumer<String> onFatal) {
         this.config = config;
@@ -163,6 +167,7 @@ public final class Node implements Closeable {
                         why -> setNotReady(base.server, why)));
         health.start();
         base.server.started();
+        served = state;
         drain = () -> {
             health.close();
             setNotReady(base.server, "the node is stopping");
@@ -236,6 +241,11 @@ public final class Node implements Closeable {
     /** 0 if the node does not serve this protocol. */
     public int gatewayPort(String gateway) {
         return config.gatewayPort(gateway);
+    }
+
+    /** For tests: the node's view of the cluster, and its replicas. */
+    public ClusterState state() {
+        return Objects.requireNonNull(served);
     }
 
     /**

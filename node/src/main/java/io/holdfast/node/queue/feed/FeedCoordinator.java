@@ -71,6 +71,12 @@ final class FeedCoordinator {
         /** Called about once per second while the group has consumers. */
         void used();
 
+        /**
+         * Whether the queue expires, and another node is its preferred leader. A use must then end the hibernation of the partition: that node
+         * learns of it only from the new term.
+         */
+        boolean standsInForExpiry();
+
         /** Whether all nodes do. */
         boolean knowsFeedTerms();
     }
@@ -107,7 +113,7 @@ final class FeedCoordinator {
         scheduler = new FeedSchedulers(new QueueSource(), serial);
         sticky = new StickyFeeds(node, serial::nanoTime);
         dominant = new DominantFeed(serial, this::holdsRecords, this::consumersChanged);
-        usage = new QueueUsage(groupId, this, feedStates, serial);
+        usage = new QueueUsage(groupId, this, feedStates, serial, node::standsInForExpiry);
     }
 
     PartitionReplica replica() {
@@ -319,6 +325,7 @@ final class FeedCoordinator {
     /** Call it about once per second. */
     void tick() {
         serial.run(() -> {
+            usage.noteTerm();
             if (!isCallingRoll) {
                 feedStates.all().forEach(feedState -> feedState.silentTicks++);
                 removeGone();

@@ -263,6 +263,16 @@ final class FeedCoordinators {
         }
 
         @Override
+        public boolean standsInForExpiry() {
+            DeclaredQueue queue = state.image().namespaces().queueOf(first);
+            return queue != null
+                    && queue.getDeclaration().containsArguments("x-expires")
+                    && state.placement(GroupId.ofPartition(first.getTopicId(), partition))
+                                    .indexOf(state.nodeId())
+                            != 0;
+        }
+
+        @Override
         public boolean knowsFeedTerms() {
             return state.image().supports(FeatureLevel.THIRD);
         }

@@ -11,6 +11,7 @@ import io.holdfast.v1.QueueCounts;
 import io.holdfast.v1.QueuePartition;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Counts the records and consumers of a {@link FeedCoordinator}, and ends its queue if that is unused or empty. Any thread. */
@@ -20,21 +21,52 @@ final class QueueUsage {
     private final PartitionReplica replica;
     private final FeedStates feedStates;
     private final FeedExecutor serial;
+    private final BooleanSupplier needsOwnTerm;
     private boolean isEnding;
     private long usedNanos;
+    /** Up to this term, {@link #usedNanos} covers all uses. */
+    private long seenTerm;
 
-    QueueUsage(long groupId, FeedCoordinator coordinator, FeedStates feedStates, FeedExecutor serial) {
+    /** @param needsOwnTerm see {@link FeedCoordinator.Context#standsInForExpiry} */
+    QueueUsage(
+            long groupId,
+            FeedCoordinator coordinator,
+            FeedStates feedStates,
+            FeedExecutor serial,
+            BooleanSupplier needsOwnTerm) {
+        this.needsOwnTerm = needsOwnTerm;
         this.groupId = groupId;
         this.coordinator = coordinator;
         this.feedStates = feedStates;
         this.serial = serial;
         replica = coordinator.replica();
         usedNanos = serial.nanoTime();
+        seenTerm = replica.isHibernated() ? replica.queues().term() : -1;
     }
 
-    /** Only in a task of the coordinator, like {@link #checkOpen}. */
+    /** Only in a task of the coordinator, like {@link #noteTerm} and {@link #checkOpen}. */
     void used() {
         usedNanos = serial.nanoTime();
+        if (replica.isHibernated() && needsOwnTerm.getAsBoolean()) {
+            replica.queues().whenActive();
+        }
+    }
+
+    /** A term that this node has not led counts as a use, because only its leader knows whether there was one. */
+    void noteTerm() {
+        long term = replica.queues().term();
+        if (replica.queues().leads()) {
+            usedNanos = term > seenTerm + 1 ? serial.nanoTime() : usedNanos;
+            seenTerm = term;
+        }
+    }
+
+    /** A barrier also passes at a node that has lost the election. */
+    private void checkLeads() {
+        if (!replica.isHibernated() && !replica.queues().leads()) {
+            throw replica.queues().notLeader();
+        }
+        noteTerm();
     }
 
     /** @throws Refusal if the queue is being deleted */
@@ -60,14 +92,16 @@ final class QueueUsage {
 
     private CompletableFuture<QueueCounts> countNow(boolean isUse) {
         return coordinator.call(() -> {
-            long now = serial.nanoTime();
-            usedNanos = isUse || feedStates.consumers() > 0 ? now : usedNanos;
+            checkLeads();
+            if (isUse || feedStates.consumers() > 0) {
+                used();
+            }
             QueuePartition progress = coordinator.progress();
             return CompletableFuture.completedFuture(QueueCounts.newBuilder()
                     .setReady(progress.getReady())
                     .setHeld(progress.getLeased())
                     .setConsumers(feedStates.consumers())
-                    .setUnusedFor(Durations.fromNanos(now - usedNanos))
+                    .setUnusedFor(Durations.fromNanos(serial.nanoTime() - usedNanos))
                     .build());
         });
     }
@@ -96,6 +130,7 @@ final class QueueUsage {
 
     private CompletableFuture<Boolean> sealIfUnused(SealQueueRequest request, QueueSeal seal) {
         return coordinator.call(() -> {
+            checkLeads();
             long unusedMs = TimeUnit.NANOSECONDS.toMillis(serial.nanoTime() - usedNanos);
             if (request.hasUnusedMs() && (feedStates.consumers() > 0 || unusedMs < request.getUnusedMs())) {
                 return CompletableFuture.completedFuture(false);

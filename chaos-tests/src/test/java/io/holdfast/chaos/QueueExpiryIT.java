@@ -1,0 +1,155 @@
+package io.holdfast.chaos;
+
+import static io.holdfast.chaos.RunningCluster.PATIENCE;
+import static io.holdfast.chaos.RunningCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.util.Durations;
+import com.rabbitmq.client.Channel;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.consensus.raft.ReplicatedGroup;
+import io.holdfast.v1.ExchangeServiceGrpc;
+import io.holdfast.v1.GetQueueRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The time of {@code x-expires} counts from the last use of a queue, whichever node has seen that use. */
+class QueueExpiryIT {
+    private static final int HOUR_MS = 3_600_000;
+
+    private static EmbeddedCluster cluster;
+    private static HoldfastClient client;
+
+    private final AmqpClients amqp = new AmqpClients();
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.AMQP, "partitions.hibernate-after=2s"));
+        client = cluster.connect();
+        await("feature level 3", PATIENCE, () -> client.cluster().describe().featureLevel() >= 3);
+    }
+
+    @AfterEach
+    void disconnect() {
+        amqp.close();
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.passed();
+        cluster.close();
+    }
+
+    @Test
+    void shouldCountAUseThatAnotherLeaderHasSeen() throws Exception {
+        Channel channel = channel(1);
+        declare(channel, "moved");
+        int first = cluster.leaderOf(client, "moved", 0);
+        // A node forgets the queue if it sees another leader at one of its ticks, so one round can miss the fault.
+        for (int round = 0; round < 3; round++) {
+            moveLeader("moved", first % 3 + 1);
+            long usedNanos = System.nanoTime();
+            declare(channel, "moved");
+            moveLeader("moved", first);
+
+            assertThat(unusedFor("moved")).isLessThanOrEqualTo(Duration.ofNanos(System.nanoTime() - usedNanos));
+        }
+    }
+
+    /** The preferred leader may only be cut off. A new term tells it that it has missed something. */
+    @Test
+    void shouldBeginATermForAUseWithoutThePreferredLeader() throws Exception {
+        declare(channel(1), "asleep");
+        awaitHibernated("asleep");
+        int preferred = cluster.leaderOf(client, "asleep", 0);
+        int other = preferred % 3 + 1;
+        long term = cluster.replica(other, "asleep").group().term();
+        cluster.stop(preferred);
+        try {
+            declare(channel(other), "asleep");
+
+            await(
+                    "a new term",
+                    PATIENCE,
+                    () -> cluster.replica(other, "asleep").group().term() > term);
+        } finally {
+            cluster.start(preferred);
+            cluster.awaitReady(preferred);
+        }
+    }
+
+    @Test
+    void shouldNotTakeTheEndOfHibernationForAUse() throws Exception {
+        declare(channel(1), "woken");
+        await("a term that is no use", PATIENCE, () -> {
+            awaitHibernated("woken");
+            long asleepNanos = System.nanoTime();
+            int leader = cluster.leaderOf(client, "woken", 0);
+            cluster.replica(leader, "woken").activate().join();
+            return unusedFor("woken").toNanos() > System.nanoTime() - asleepNanos;
+        });
+    }
+
+    @Test
+    void shouldExpireAHibernatedQueue() throws Exception {
+        channel(1).queueDeclare("forgotten", true, false, false, Map.of("x-expires", 3_000));
+
+        await(
+                "the end of the queue",
+                PATIENCE,
+                () -> client.topics().list().stream()
+                        .noneMatch(topic -> topic.name().equals("forgotten")));
+    }
+
+    private Channel channel(int node) throws Exception {
+        return amqp.connect(cluster.amqpAddress(node)).createChannel();
+    }
+
+    private static void declare(Channel channel, String queue) throws IOException {
+        channel.queueDeclare(queue, true, false, false, Map.of("x-expires", HOUR_MS));
+    }
+
+    private static Duration unusedFor(String queue) {
+        return Duration.ofNanos(Durations.toNanos(ExchangeServiceGrpc.newBlockingStub(cluster.channel(1))
+                .withWaitForReady()
+                .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .getQueue(GetQueueRequest.newBuilder().setName(queue).build())
+                .getQueue()
+                .getCounts()
+                .getUnusedFor()));
+    }
+
+    private static void awaitHibernated(String topic) {
+        await(
+                "hibernation",
+                PATIENCE,
+                () -> IntStream.rangeClosed(1, 3)
+                        .allMatch(node -> cluster.replica(node, topic).isHibernated()));
+    }
+
+    private static void moveLeader(String topic, int to) {
+        await("node " + to + " to lead", PATIENCE, () -> {
+            for (int node = 1; node <= 3; node++) {
+                cluster.replica(node, topic).activate().join();
+                ReplicatedGroup group = cluster.replica(node, topic).group();
+                if (node != to && group.isReadyLeader()) {
+                    group.members().stream()
+                            .filter(member -> member.nodeId() == to)
+                            .forEach(member -> group.transferLeadership(member, Duration.ofSeconds(2))
+                                    .exceptionally(triedAgain -> null)
+                                    .join());
+                }
+            }
+            return cluster.replica(to, topic).group().isReadyLeader();
+        });
+    }
+}
