@@ -1,5 +1,5 @@
-// Package holdfast connects the stubs of package holdfastv1 to a cluster. It adds failover, logins, and the loops of a
-// producer, a reader, a consumer and a worker.
+// Package holdfast connects the stubs of package holdfastv1 to a cluster. It adds failover, logins, producers,
+// readers, consumers, workers, subscriptions and transactions.
 package holdfast
 
 import (
@@ -25,9 +25,10 @@ import (
 
 const (
 	// A node sends something on each stream every 5 s.
-	silenceMax    = 15 * time.Second
-	retryDelay    = 100 * time.Millisecond
-	retryDelayMax = time.Second
+	keepAliveInterval = 5 * time.Second
+	silenceMax        = 15 * time.Second
+	retryDelay        = 100 * time.Millisecond
+	retryDelayMax     = time.Second
 )
 
 // Client sends all calls to one node, and moves to the next node when a call fails. Goroutines can share it.
@@ -36,7 +37,12 @@ type Client struct {
 	config   Config
 	nodes    []*grpc.ClientConn
 	current  atomic.Int32
-	isClosed atomic.Bool
+	lifetime context.Context // ends at Close
+	end      func()
+
+	messages, replies *batcher[*pb.Record, *pb.MessageResult]
+	canPrepare        atomic.Bool
+	retryLoggedAt     atomic.Int64 // in seconds since 1970
 }
 
 // NewClient checks the configuration. It does not wait for a connection.
@@ -54,7 +60,10 @@ func NewClient(config Config) (*Client, error) {
 		security = grpc.WithTransportCredentials(credentials.NewTLS(tls))
 	}
 	client := &Client{config: config}
-	for _, address := range strings.Split(config.Addresses, ",") {
+	client.lifetime, client.end = context.WithCancel(context.Background())
+	// A reply must not wait behind a message whose home is unavailable.
+	client.messages, client.replies = newPublisher(client), newPublisher(client)
+	for _, address := range strings.Split(strings.TrimRight(config.Addresses, ", "), ",") {
 		node, err := dial(strings.TrimSpace(address), security)
 		if err != nil {
 			client.Close()
@@ -81,7 +90,7 @@ func dial(address string, security grpc.DialOption) (*grpc.ClientConn, error) {
 
 // Close ends all calls in progress with an error.
 func (c *Client) Close() {
-	c.isClosed.Store(true)
+	c.end()
 	for _, node := range c.nodes {
 		_ = node.Close() // fails only if it is closed already
 	}
@@ -104,26 +113,20 @@ func (c *Client) EnsureTopic(ctx context.Context, name string, config *pb.TopicC
 	})
 }
 
-// Invoke makes a unary call for a stub. It does not repeat a write that may have taken effect. The error is an *Error.
+// Invoke makes a unary call for a stub. It does not repeat a write that could take effect twice. The error is an *Error.
 func (c *Client) Invoke(ctx context.Context, method string, request, response any, options ...grpc.CallOption) error {
 	ctx, cancel := context.WithTimeout(ctx, c.config.RequestTimeout)
 	defer cancel()
-	return c.retry(ctx, func(node link) error {
-		if hasNoSideEffects(method) {
-			return node.Invoke(ctx, method, request, response, options...)
-		}
-		node.timeout = c.config.RequestTimeout
-		err := node.Invoke(ctx, method, request, response, options...)
-		if failure, ok := err.(*Error); ok && failure.canRetry && failure.Outcome != NotApplied {
-			return c.giveUp(node, err)
-		}
-		return err
-	})
+	attempt := func(node link) error { return node.Invoke(ctx, method, request, response, options...) }
+	if isRepeatable(method) {
+		return c.retry(ctx, attempt)
+	}
+	return c.applyOnce(ctx, attempt)
 }
 
-func hasNoSideEffects(method string) bool {
+func isRepeatable(method string) bool {
 	found, _ := protoregistry.GlobalFiles.FindDescriptorByName(protoreflect.FullName(strings.ReplaceAll(method[1:], "/", ".")))
-	return found != nil && found.Options().(*descriptorpb.MethodOptions).GetIdempotencyLevel() == descriptorpb.MethodOptions_NO_SIDE_EFFECTS
+	return found != nil && found.Options().(*descriptorpb.MethodOptions).GetIdempotencyLevel() != descriptorpb.MethodOptions_IDEMPOTENCY_UNKNOWN
 }
 
 // NewStream opens a stream for a stub, on a node that is connected. It does not open the stream again after a failure.
@@ -136,64 +139,4 @@ func (c *Client) NewStream(ctx context.Context, kind *grpc.StreamDesc, method st
 		return err
 	})
 	return stream, err
-}
-
-// retry repeats the attempt until it succeeds, its failure is final, or ctx ends. The error is an *Error.
-func (c *Client) retry(ctx context.Context, attempt func(link) error) error {
-	outcome := NotApplied
-	for delay := time.Duration(0); ; {
-		index := c.current.Load()
-		node := link{index: index, conn: c.nodes[index], login: c.config.Login, timeout: silenceMax}
-		err := attempt(node)
-		if err == nil {
-			return nil
-		}
-		failure := *fromCall(err)
-		if failure.Outcome != NotApplied {
-			outcome = failure.Outcome
-		}
-		failure.Outcome = outcome
-		if failure.canRetry && ctx.Err() != context.Canceled {
-			c.leave(node)
-		}
-		if failure.canRetry && ctx.Err() == nil && !c.isClosed.Load() {
-			c.report(err)
-			if sleep(ctx, delay+failure.retryAfter) {
-				if delay < retryDelayMax {
-					delay += retryDelay
-				}
-				continue
-			}
-		}
-		if ctx.Err() != nil {
-			failure.cause = ctx.Err()
-		}
-		return &failure
-	}
-}
-
-// giveUp makes a failure final. The next call goes to the next node.
-func (c *Client) giveUp(node link, err error) error {
-	c.leave(node)
-	failure := *fromCall(err)
-	failure.canRetry = false
-	return &failure
-}
-
-func (c *Client) leave(node link) {
-	c.current.CompareAndSwap(node.index, (node.index+1)%int32(len(c.nodes)))
-}
-
-func (c *Client) report(err error) {
-	if c.config.OnRetry != nil {
-		c.config.OnRetry(err)
-	}
-}
-
-// sleep returns false if ctx ends first.
-func sleep(ctx context.Context, delay time.Duration) bool {
-	timer, cancel := context.WithTimeout(ctx, delay)
-	defer cancel()
-	<-timer.Done()
-	return ctx.Err() == nil
 }

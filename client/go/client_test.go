@@ -1,19 +1,14 @@
 package holdfast
 
-// The tests need HOLDFAST_ADDRESS and HOLDFAST_CERTIFICATES for the administrator of a secured node, and BILLING_PASSWORD
-// and BILLING_KEY of the user billing, who has no permissions.
-
 import (
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"path/filepath"
 	"sort"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -21,8 +16,6 @@ import (
 
 	pb "holdfast.invalid/client/holdfastv1"
 )
-
-var background = context.Background()
 
 func TestStoresOnceIfTheResponseIsLost(t *testing.T) {
 	client, topic := newTopic(t)
@@ -54,7 +47,7 @@ func TestSaysWhetherAWriteTookEffect(t *testing.T) {
 	unconnected := connect(t, Config{Addresses: proxy.address, RequestTimeout: time.Second})
 	_, err = pb.NewTopicServiceClient(unconnected).DeleteTopic(background, &pb.DeleteTopicRequest{Name: topic})
 	expect(t, err.(*Error).Outcome, "NOT_APPLIED")
-	expect(t, HasReason(unconnected.Read(background, &pb.FollowRequest{Topic: topic}, Handler{}), "UNAVAILABLE"), "true")
+	expect(t, HasReason(unconnected.Read(background, &pb.FollowRequest{Topic: topic}, onValue(ignore)), "UNAVAILABLE"), "true")
 }
 
 func TestReaderLeavesASilentNode(t *testing.T) {
@@ -180,87 +173,6 @@ func TestRefusesAWrongConfig(t *testing.T) {
 	for _, config := range []Config{{Login: Bearer("key")}, {Addresses: "host"}, {Addresses: "host:0"}, {Addresses: "http://host:1"}, {Certificates: t.TempDir()}} {
 		if _, err := NewClient(config); err == nil {
 			t.Errorf("accepted %+v", config)
-		}
-	}
-}
-
-func must[T any](value T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return value
-}
-
-func expect(t *testing.T, got any, want string) {
-	t.Helper()
-	if fmt.Sprint(got) != want {
-		t.Errorf("got %v, want %s", got, want)
-	}
-}
-
-func connect(t *testing.T, config Config) *Client {
-	client := must(NewClient(config))
-	client.current.Store(0)
-	t.Cleanup(client.Close)
-	return client
-}
-
-func newTopic(t *testing.T, values ...string) (*Client, string) {
-	t.Parallel()
-	client, topic := connect(t, Config{}), fmt.Sprint(t.Name(), time.Now().UnixNano())
-	expect(t, client.EnsureTopic(background, topic, nil), "<nil>")
-	must(client.NewProducer(topic).Send(background, records(values...)...))
-	return client, topic
-}
-
-func records(values ...string) (all []*pb.Record) {
-	for _, value := range values {
-		all = append(all, &pb.Record{Value: []byte(value)})
-	}
-	return all
-}
-
-func onValue(handle func(string) error) Handler {
-	return Handler{Record: func(_ string, stored *pb.StoredRecord) error { return handle(string(stored.Record.Value)) }}
-}
-
-func stored(client *Client, topic string) (values []string) {
-	err := client.Read(background, &pb.FollowRequest{Topic: topic, StopAtEnd: true}, onValue(func(value string) error {
-		values = append(values, value)
-		return nil
-	}))
-	return must(values, err)
-}
-
-// proxy is another address of the node. While it is mute, requests arrive but responses do not.
-type proxy struct {
-	address string
-	isMute  atomic.Bool
-}
-
-func newProxy(t *testing.T) *proxy {
-	host, _, _ := net.SplitHostPort(variable("ADDRESS"))
-	listener := must(net.Listen("tcp", host+":0"))
-	t.Cleanup(func() { listener.Close() })
-	p := &proxy{address: listener.Addr().String()}
-	go func() {
-		for near, err := listener.Accept(); err == nil; near, err = listener.Accept() {
-			go p.forward(near, must(net.Dial("tcp", variable("ADDRESS"))))
-		}
-	}()
-	return p
-}
-
-func (p *proxy) forward(near, far net.Conn) {
-	go func() {
-		io.Copy(far, near)
-		far.Close()
-	}()
-	defer near.Close()
-	buffer := make([]byte, 1<<16)
-	for length, err := far.Read(buffer); err == nil; length, err = far.Read(buffer) {
-		if !p.isMute.Load() {
-			near.Write(buffer[:length])
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package holdfast
 
 import (
-	"bytes"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -12,12 +11,14 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	pb "holdfast.invalid/client/holdfastv1"
 )
 
 // Config says where a cluster is, and how to log in.
 type Config struct {
 	// Addresses has HOST:PORT of one or more nodes, separated by commas.
-	// Default: $HOLDFAST_ADDRESS, then 127.0.0.1:7400.
+	// Default: $HOLDFAST_ADDRESS, then the current context of the command line, then 127.0.0.1:7400.
 	Addresses string
 	// Certificates is a folder with ca.crt, and optionally client.crt and client.key. It turns TLS on.
 	// Default: $HOLDFAST_CERTIFICATES.
@@ -27,8 +28,19 @@ type Config struct {
 	Login Login
 	// RequestTimeout limits a request with all its retries, and the start of a stream. Default: 30 s.
 	RequestTimeout time.Duration
-	// OnRetry, if set, gets the failures after which a call is repeated or a job is delivered again.
+	// OnRetry gets the failures that no call returns, such as those after which a call is repeated or a job is
+	// delivered again. Several goroutines call it. Default: they go to package log.
 	OnRetry func(error)
+	// Context names a context of the command line, which has addresses, certificates and a user.
+	// Default: $HOLDFAST_CONTEXT.
+	Context string
+	// IgnoreEnvironment turns off the defaults from the variables HOLDFAST_* and from the current context.
+	IgnoreEnvironment bool
+	// OnSend gets a copy of each outgoing record, with the context of its call. It can add headers.
+	OnSend func(ctx context.Context, record *pb.Record)
+	// OnReceive wraps the handler of each record, job and message. It must call handle once, and return its error.
+	// The source is a topic or a subject.
+	OnReceive func(ctx context.Context, source string, record *pb.Record, handle func(context.Context) error) error
 }
 
 // Login returns the header "authorization". The client calls it before each request, and again after an error.
@@ -47,10 +59,15 @@ func Bearer(secret string) Login {
 }
 
 func (c *Config) fillDefaults() error {
+	variable := c.variable
+	saved, err := c.savedContext()
+	if err != nil {
+		return err
+	}
 	if c.Addresses == "" {
-		if variable("CONTEXT") != "" {
-			return errors.New("set HOLDFAST_ADDRESS instead of HOLDFAST_CONTEXT: the Go client reads no contexts")
-		}
+		c.Addresses = saved.address
+	}
+	if c.Addresses == "" {
 		c.Addresses = variable("ADDRESS")
 	}
 	if c.Addresses == "" {
@@ -59,10 +76,19 @@ func (c *Config) fillDefaults() error {
 	if c.Certificates == "" {
 		c.Certificates = variable("CERTIFICATES")
 	}
+	if c.Certificates == "" {
+		c.Certificates = saved.certificates
+	}
 	if c.RequestTimeout == 0 {
 		c.RequestTimeout = 30 * time.Second
+	} else if c.RequestTimeout < time.Millisecond {
+		return tooShort("RequestTimeout", c.RequestTimeout)
 	}
-	switch user, password, key := variable("USER"), variable("PASSWORD"), variable("API_KEY"); {
+	user := variable("USER")
+	if user == "" {
+		user = saved.user
+	}
+	switch password, key := variable("PASSWORD"), variable("API_KEY"); {
 	case c.Login != nil:
 	case user != "" && password == "":
 		return fmt.Errorf("set HOLDFAST_PASSWORD to the password of user %q", user)
@@ -77,7 +103,22 @@ func (c *Config) fillDefaults() error {
 	return nil
 }
 
-func variable(name string) string {
+func (c *Config) savedContext() (savedContext, error) {
+	switch {
+	case c.Addresses != "" && c.Context != "":
+		return savedContext{}, errors.New("set Context or Addresses, not both")
+	case c.Context != "":
+		return readContext(c.Context)
+	case c.Addresses != "" || c.IgnoreEnvironment || c.variable("CONTEXT") == "" && c.variable("ADDRESS") != "":
+		return savedContext{}, nil
+	}
+	return readContext(c.variable("CONTEXT"))
+}
+
+func (c *Config) variable(name string) string {
+	if c.IgnoreEnvironment {
+		return ""
+	}
 	return strings.TrimSpace(os.Getenv("HOLDFAST_" + name))
 }
 
@@ -112,6 +153,6 @@ func readIdentity(folder string) (*tls.Certificate, error) {
 }
 
 func readPEM(folder, name string) ([]byte, error) {
-	text, err := os.ReadFile(filepath.Join(folder, name))
-	return bytes.TrimPrefix(text, []byte("\uFEFF")), err
+	text, err := readText(filepath.Join(folder, name))
+	return []byte(text), err
 }

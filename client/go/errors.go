@@ -2,6 +2,7 @@ package holdfast
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"time"
 
@@ -43,8 +44,53 @@ func (e *Error) Unwrap() error { return e.cause }
 
 // HasReason reports whether err is an Error with this reason.
 func HasReason(err error, reason string) bool {
+	return hasAnyReason(err, reason)
+}
+
+func hasAnyReason(err error, reasons ...string) bool {
 	var failure *Error
-	return errors.As(err, &failure) && failure.Reason == reason
+	if errors.As(err, &failure) && failure != nil {
+		for _, reason := range reasons {
+			// A code of gRPC is spelled like Unimplemented.
+			if strings.EqualFold(failure.Reason, reason) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// orNil avoids an error that is not nil, but holds a nil pointer.
+func (e *Error) orNil() error {
+	if e == nil {
+		return nil
+	}
+	return e
+}
+
+// final returns a copy that is not retried.
+func (e *Error) final() *Error {
+	failure := *e
+	failure.canRetry = false
+	return &failure
+}
+
+func (e *Error) withOutcome(outcome Outcome) *Error {
+	failure := *e
+	failure.Outcome = outcome
+	return &failure
+}
+
+func invalid(format string, values ...any) *Error {
+	return &Error{Reason: "INVALID_REQUEST", Message: fmt.Sprintf(format, values...), Outcome: NotApplied}
+}
+
+func tooShort(name string, duration time.Duration) *Error {
+	return invalid("give %s at least 1 ms, with a unit as in 30 * time.Second: it is %v", name, duration)
+}
+
+func expired(cause error, outcome Outcome) *Error {
+	return &Error{Reason: "DEADLINE_EXPIRED", Message: "the call has no result: " + cause.Error(), Outcome: outcome, cause: cause}
 }
 
 func fromCall(err error) *Error {
@@ -61,6 +107,8 @@ func fromCall(err error) *Error {
 		if strings.HasPrefix(failure.Message, "gRPC message exceeds maximum size") {
 			failure.Reason, failure.Outcome = "RECORD_TOO_LARGE", NotApplied
 		}
+	case codes.Unimplemented:
+		failure.Outcome = NotApplied
 	case codes.DeadlineExceeded:
 		failure.Reason, failure.canRetry = "DEADLINE_EXPIRED", true
 	}
@@ -76,6 +124,9 @@ func fromCall(err error) *Error {
 }
 
 func fromItem(item *pb.ItemError) *Error {
+	if item == nil {
+		return nil
+	}
 	return &Error{
 		Reason:     strings.TrimPrefix(item.Reason.String(), "ERROR_REASON_"),
 		Message:    item.Message,

@@ -2,6 +2,7 @@ package holdfast
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc"
@@ -53,4 +54,8 @@ func (l link) logIn(ctx context.Context) (context.Context, error) {
 			canRetry: true, retryAfter: retryDelayMax, cause: err}
 	}
 	return metadata.AppendToOutgoingContext(ctx, "authorization", header), nil
+}
+
+func (l link) address() string {
+	return strings.TrimPrefix(l.conn.Target(), "passthrough:///")
 }

@@ -4,23 +4,16 @@ import (
 	"context"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	pb "holdfast.invalid/client/holdfastv1"
 )
 
-const (
-	deliveryTimeout = 2 * time.Minute
-	requestBytes    = 1 << 20
-	// Counted for each record and header, so that their number in a request stays within the limit of the API.
-	overheadBytes = 32
-)
+const deliveryTimeout = 2 * time.Minute
 
-// Producer stores each record once, and the records of a key in order. Goroutines that share it take turns.
+// Producer stores each record once, and the records of a key in order. Goroutines that share it share its requests.
 type Producer struct {
 	client   *Client
 	topic    string
-	turn     chan struct{}
+	calls    *batcher[*pb.Record, *pb.ProduceResult]
 	identity []byte
 	sequence uint64
 }
@@ -33,95 +26,78 @@ type Result struct {
 
 // NewProducer returns a producer for one topic. It needs no Close.
 func (c *Client) NewProducer(topic string) *Producer {
-	return &Producer{client: c, topic: topic, turn: make(chan struct{}, 1)}
+	p := &Producer{client: c, topic: topic}
+	p.calls = &batcher[*pb.Record, *pb.ProduceResult]{client: c, call: p.produce, failureOf: failureOfProduce}
+	return p
 }
 
 // Send stores the records, in requests of about 1 MiB. It tries until ctx ends, or for 2 minutes if ctx has no deadline.
 // It returns one result for each record, and the first of their errors.
 func (p *Producer) Send(ctx context.Context, records ...*pb.Record) ([]Result, error) {
-	if _, ok := ctx.Deadline(); !ok {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, deliveryTimeout)
-		defer cancel()
+	ctx, cancel := withDefaultTimeout(ctx, deliveryTimeout)
+	defer cancel()
+	entries, err := sendRecords(ctx, p.calls, records)
+	results := make([]Result, len(entries))
+	for i, e := range entries {
+		results[i] = Result{Stored: e.output, Err: e.err}
 	}
-	results := make([]Result, len(records))
-	from, bytes := 0, 0
-	for i, record := range records {
-		// A string that is not UTF-8 would fail the whole request.
-		encoded, err := proto.Marshal(record)
-		if err != nil {
-			results[i].Err = &Error{Reason: "INVALID_REQUEST", Message: err.Error(), Outcome: NotApplied}
-		}
-		size := len(encoded) + overheadBytes*(1+len(record.GetHeaders()))
-		if bytes += size; bytes > requestBytes {
-			p.sendBatch(ctx, records[from:i], results[from:i])
-			from, bytes = i, size
-		}
-	}
-	p.sendBatch(ctx, records[from:], results[from:])
-	for _, result := range results {
-		if result.Err != nil {
-			return results, result.Err
-		}
-	}
-	return results, nil
+	return results, err
 }
 
-func (p *Producer) sendBatch(ctx context.Context, records []*pb.Record, results []Result) {
-	for delay := time.Duration(0); ; delay = retryDelay {
-		var waiting []*pb.Record
-		var places []*Result
-		for i, record := range records {
-			if results[i] == (Result{}) {
-				waiting, places = append(waiting, record), append(places, &results[i])
-			}
-		}
-		if len(waiting) == 0 {
-			return
-		}
-		sleep(ctx, delay)
-		answers, failure := p.produce(ctx, waiting)
-		for i, place := range places {
-			if failure != nil {
-				place.Err = failure
-			} else if answers[i].Error != nil {
-				place.Err = fromItem(answers[i].Error)
-			} else if !answers[i].SendAgain {
-				place.Stored = answers[i]
-			}
-		}
+func failureOfProduce(result *pb.ProduceResult) *Error {
+	if result.Error != nil {
+		return fromItem(result.Error).final()
+	} else if result.SendAgain {
+		return errSendAgain
 	}
+	return nil
 }
 
-func (p *Producer) produce(ctx context.Context, records []*pb.Record) ([]*pb.ProduceResult, *Error) {
-	select {
-	case p.turn <- struct{}{}:
-		defer func() { <-p.turn }()
-	case <-ctx.Done():
-	}
-	if ctx.Err() != nil {
-		return nil, &Error{Reason: "DEADLINE_EXPIRED", Message: "the record was not sent in time", Outcome: NotApplied, cause: ctx.Err()}
-	}
+func (p *Producer) produce(ctx context.Context, node link, records []*pb.Record) ([]*pb.ProduceResult, error) {
 	if p.identity == nil {
-		if _, failure := p.call(ctx, nil); failure != nil {
-			failure.Outcome = NotApplied
-			return nil, failure
+		response, err := pb.NewRecordServiceClient(node).Produce(ctx, &pb.ProduceRequest{Topic: p.topic})
+		if err != nil {
+			return nil, fromCall(err).withOutcome(NotApplied)
 		}
+		p.identity = response.Producer
 	}
 	p.sequence++
-	return p.call(ctx, records)
+	response, failure := p.deliver(ctx, node, &pb.ProduceRequest{Topic: p.topic, Producer: p.identity, Sequence: p.sequence, Records: records})
+	if HasReason(failure, "TOPIC_DELETED") {
+		p.identity = nil
+		if failure.Outcome == NotApplied {
+			return nil, errSendAgain
+		}
+	}
+	if failure != nil {
+		return nil, failure
+	}
+	p.identity = response.Producer
+	for _, result := range response.Results {
+		if result.SendAgain {
+			sleep(ctx, retryDelay)
+			break
+		}
+	}
+	return response.Results, nil
 }
 
-func (p *Producer) call(ctx context.Context, records []*pb.Record) ([]*pb.ProduceResult, *Error) {
-	request := &pb.ProduceRequest{Topic: p.topic, Producer: p.identity, Sequence: p.sequence, Records: records}
-	var response *pb.ProduceResponse
-	if err := p.client.retry(ctx, func(node link) (err error) {
-		response, err = pb.NewRecordServiceClient(node).Produce(ctx, request)
+// deliver repeats a request that may have taken effect, because only the same request is known as a duplicate.
+func (p *Producer) deliver(ctx context.Context, node link, request *pb.ProduceRequest) (*pb.ProduceResponse, *Error) {
+	response, err := pb.NewRecordServiceClient(node).Produce(ctx, request)
+	if err == nil {
+		return response, nil
+	} else if fromCall(err).Outcome == NotApplied {
+		return nil, fromCall(err)
+	}
+	if err := p.client.retry(ctx, func(next link) error {
+		if request.IsRetry { // the first round takes the failure from above
+			response, err = pb.NewRecordServiceClient(next).Produce(ctx, request)
+		}
 		request.IsRetry = true
 		return err
 	}); err != nil {
 		return nil, fromCall(err)
 	}
-	p.identity = response.Producer
-	return response.Results, nil
+	return response, nil
 }
