@@ -1,4 +1,4 @@
-// The client of the fault scenarios: driver produce|read|consume|work ADDRESSES TOPIC [GROUP]
+// The client of the fault scenarios: driver COMMAND ADDRESSES TOPIC [GROUP]
 package main
 
 import (
@@ -48,6 +48,14 @@ func run(command, addresses, topic, group string) error {
 		return client.Work(untilEndOfInput(), &pb.PollRequest{Topic: topic, Group: group}, func(_ context.Context, job *pb.Delivery) error {
 			return printer.Record(topic, job.Record)
 		})
+	case "subscribe":
+		return subscribe(untilEndOfInput(), client, topic)
+	case "transfer", "settle":
+		return copyOnce(untilEndOfInput(), client, command, topic, group)
+	case "prepare":
+		return prepare(client, topic, group)
+	case "request":
+		return request(client, topic)
 	}
 	return fmt.Errorf("unknown command %q", command)
 }
