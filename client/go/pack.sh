@@ -8,7 +8,8 @@ cd "$(dirname "$0")"
 version=$(sed -n 's|.*<parent>.*<version>\(.*\)</version>.*|\1|p' ../pom.xml)
 work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
-mkdir "$work/holdfast-go"
-cp go.mod ./*.go "$work/holdfast-go"
+mkdir -p "$work/holdfast-go/internal"
+cp -r go.mod ./*.go holdfastavro holdfastjson holdfastotel holdfastproto holdfasttest "$work/holdfast-go"
+cp -r internal/registry "$work/holdfast-go/internal"
 ./generate.sh "$work/holdfast-go"
 tar -czf "$out/holdfast-go-$version.tar.gz" --exclude '*_test.go' -C "$work" holdfast-go
