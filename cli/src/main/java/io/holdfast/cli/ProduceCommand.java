@@ -13,15 +13,12 @@ import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.WriteOutcome;
-import io.holdfast.record.HeaderNames;
-import io.holdfast.record.RecordHeader;
 import io.holdfast.text.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -250,7 +247,7 @@ final class ProduceCommand implements Callable<Integer> {
         if (producerGroup == null) {
             count(line, producer.send(record), position -> {});
         } else { // a line of JSON can have the time for which its record was once scheduled
-            count(line, producer.prepare(producerGroup, without(HeaderNames.DELIVER_AT_MS, record)), this::print);
+            count(line, producer.prepare(producerGroup, record), this::print);
         }
     }
 
@@ -288,21 +285,13 @@ final class ProduceCommand implements Callable<Integer> {
     private ProducerRecord withOptions(ProducerRecord plain) {
         ProducerRecord record = subject == null ? plain : plain.withSubject(subject);
         if (priority != null) {
-            record = without(HeaderNames.PRIORITY, record).withPriority(priority);
+            record = record.withPriority(priority);
         }
         if (timeToLive != null) {
-            record = without(HeaderNames.TTL_MS, record).withTimeToLive(timeToLive);
+            record = record.withTimeToLive(timeToLive);
         }
         Instant due = delay == null ? deliverAt : Instant.now().plus(delay);
-        return due == null ? record : without(HeaderNames.DELIVER_AT_MS, record).withDeliverAt(due);
-    }
-
-    private static ProducerRecord without(String header, ProducerRecord record) {
-        List<RecordHeader> others = record.headers().stream()
-                .filter(one -> !one.name().equals(header))
-                .toList();
-        return new ProducerRecord(
-                record.topic(), record.partition(), record.key(), record.value(), others, record.timestampMs());
+        return due == null ? record : record.withDeliverAt(due);
     }
 
     /** The callbacks of the last records may still run after flush returns. */

@@ -7,6 +7,7 @@ import java.util.Collection;
 final class AutoCommit {
     private final Duration every;
     private final GroupOffsets offsets;
+    private final Warning uncommitted = new Warning("records may come again, because their offsets were not committed");
     private long committedNanos = System.nanoTime();
 
     /** @param every zero if the application commits */
@@ -22,15 +23,15 @@ final class AutoCommit {
         }
     }
 
-    /** Ignores failures. Offsets that cannot be committed now are committed later, or the next owner gets their records again. */
+    /** Only logs failures. Offsets that cannot be committed now are committed later, or the next owner gets their records again. */
     void commit(Collection<GroupReading> readings) {
         if (every.isZero()) {
             return;
         }
         try {
-            offsets.commit(readings, GroupReading::processed);
+            uncommitted.log(offsets.commit(readings, GroupReading::processed));
         } catch (HoldfastException e) {
-            // records are delivered at least once
+            uncommitted.log(e);
         }
     }
 }

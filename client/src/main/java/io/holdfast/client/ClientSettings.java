@@ -37,6 +37,8 @@ public record ClientSettings(
         if (addresses.isEmpty() || addresses.contains("")) {
             throw new IllegalArgumentException("name at least one node as host:port");
         }
+        connectTimeout = Timeouts.min(Timeouts.limited(connectTimeout), Duration.ofMillis(Integer.MAX_VALUE));
+        requestTimeout = Timeouts.limited(requestTimeout);
         if (connectTimeout.toMillis() < 1 || requestTimeout.toMillis() < 1) {
             throw new IllegalArgumentException("connectTimeout and requestTimeout must be at least 1 ms");
         }

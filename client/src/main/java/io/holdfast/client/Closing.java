@@ -31,12 +31,21 @@ final class Closing {
         }
     }
 
+    /** A thread often closes its objects because it was interrupted. That interrupt must not drop their records. */
     private void run(Runnable work) {
+        boolean wasInterrupted = Thread.interrupted();
         try {
             work.run();
         } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
             done.complete(null);
         }
+    }
+
+    void whenDone(Runnable action) {
+        done.thenRun(action);
     }
 
     boolean isDone() {

@@ -3,6 +3,7 @@ package io.holdfast.client;
 import io.holdfast.client.GroupMembership.Owned;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,6 +41,8 @@ public final class GroupConsumer implements AutoCloseable {
     private final GroupOffsets offsets;
     private final AutoCommit autoCommit;
     private final OffsetLookup lookup;
+    private final String group;
+    private final ConsumerGroupAdmin groups;
     private final GroupReading.Arrivals arrivals = new GroupReading.Arrivals();
     private final PartitionAssignment assignment;
     private final TransactionInputs inputs;
@@ -59,6 +62,8 @@ public final class GroupConsumer implements AutoCloseable {
         this.timer = timer;
         closing = new Closing(callbacks);
         lookup = new OffsetLookup(calls);
+        group = settings.group();
+        groups = new ConsumerGroupAdmin(calls);
         membership = new GroupMembership(settings, connections, calls);
         offsets = new GroupOffsets(settings.group(), membership, calls);
         autoCommit = new AutoCommit(settings.commitEvery(), offsets);
@@ -89,7 +94,7 @@ public final class GroupConsumer implements AutoCloseable {
     public List<ReceivedRecord> poll(Duration timeout) {
         membership.polling();
         try {
-            return next(System.nanoTime() + timeout.toNanos());
+            return next(Timeouts.deadline(timeout));
         } finally {
             membership.polled();
         }
@@ -255,6 +260,23 @@ public final class GroupConsumer implements AutoCloseable {
         return owned(partition).committed();
     }
 
+    /**
+     * For each partition of the group, whoever owns it: the number of records after the committed offset.
+     *
+     * @throws HoldfastException if the group does not exist yet, or a partition has no leader
+     */
+    public Map<TopicPartition, Long> lag() {
+        Map<TopicPartition, Long> lags = new LinkedHashMap<>();
+        for (ConsumerGroupDescription.Partition one : groups.describe(group).partitions()) {
+            HoldfastException unknown = one.error();
+            if (unknown != null) {
+                throw unknown;
+            }
+            lags.put(one.partition(), one.lag());
+        }
+        return lags;
+    }
+
     // ---- offsets
 
     /**
@@ -268,6 +290,11 @@ public final class GroupConsumer implements AutoCloseable {
         if (refused != null) {
             throw refused;
         }
+    }
+
+    /** The same as {@link #commit()}, but it waits for at most this time, and no longer than the client's request timeout. */
+    public void commit(Duration timeout) {
+        UnaryCalls.within(Timeouts.limited(timeout), timer, this::commit);
     }
 
     /**
@@ -296,19 +323,24 @@ public final class GroupConsumer implements AutoCloseable {
      */
     @Override
     public void close() {
-        end(assignment::revokeAll);
+        close(CLOSE_TIMEOUT);
+    }
+
+    /** The same as {@link #close()}, but it waits for the cluster for this time instead of 10 s. */
+    public void close(Duration timeout) {
+        end(Timeouts.limited(timeout), assignment::revokeAll);
     }
 
     /**
      * Leaves the group without a commit. The application may still be processing records that polls have returned, so the next owner gets
      * them again. Thread-safe.
      */
-    void leave() {
-        end(() -> {});
+    void leave(Duration timeout) {
+        end(Timeouts.min(timeout, CLOSE_TIMEOUT), () -> {});
     }
 
-    private void end(Runnable last) {
-        closing.close(() -> UnaryCalls.within(CLOSE_TIMEOUT, timer, () -> {
+    private void end(Duration timeout, Runnable last) {
+        closing.close(() -> UnaryCalls.within(timeout, timer, () -> {
             aliveCheck.cancel(false);
             try {
                 last.run();

@@ -32,6 +32,11 @@ public record GroupConsumerSettings(
         if (pollTimeout.isNegative() || pollTimeout.isZero()) {
             throw new IllegalArgumentException("pollTimeout must be positive");
         }
+        if (commitEvery.isNegative()) {
+            throw new IllegalArgumentException("commitEvery must not be negative: to commit by hand, set it to zero");
+        }
+        pollTimeout = Timeouts.limited(pollTimeout);
+        commitEvery = Timeouts.limited(commitEvery);
     }
 
     /** Starts with the earliest record and commits every second. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A connection to a cluster. Create one per process and share it: its producers and readers share its connections and
- * routes. Closing it closes them, too. Thread-safe.
+ * routes. Closing it closes them, too. If the JVM ends before that, unsent records have 5 s, and a warning reports the rest. Thread-safe.
  *
  * <pre>{@code
  * try (HoldfastClient client = HoldfastClient.connect("127.0.0.1:7400")) {
@@ -40,6 +40,8 @@ public final class HoldfastClient implements AutoCloseable {
     /** Closed last, because handlers of consumers may send records. */
     private final OpenParts producers = new OpenParts();
 
+    private final OpenSenders senders;
+
     private HoldfastClient(ClientSettings settings, boolean acceptsAnyReplica) {
         connections = new Connections(settings, acceptsAnyReplica);
         timer = new ClientTimer();
@@ -49,7 +51,9 @@ public final class HoldfastClient implements AutoCloseable {
         calls = new UnaryCalls(connections, settings.requestTimeout());
         check = new TopicCheck(connections);
         subjects = new Subjects(calls, routes, timer, callbacks, consumers);
-        producers.add(() -> false, () -> subjects.close(CLOSE_PATIENCE));
+        producers.add(() -> false, left -> subjects.close(Timeouts.min(left, CLOSE_PATIENCE)));
+        senders = new OpenSenders();
+        senders.add(subjects, subjects::flush);
         if (connections.areEncrypted()) {
             timer.scheduleWithFixedDelay(
                     connections::reloadCertificates, RELOAD_SECONDS, RELOAD_SECONDS, TimeUnit.SECONDS);
@@ -208,7 +212,10 @@ public final class HoldfastClient implements AutoCloseable {
 
     private Producer producer(ProducerSettings settings, @Nullable TransactionSettings transactions) {
         Producer producer = new Producer(settings, transactions, connections, routes, timer, callbacks, calls, check);
-        producers.add(producer::isClosed, () -> producer.close(min(settings.deliveryTimeout(), CLOSE_PATIENCE)));
+        Duration patience = Timeouts.min(settings.deliveryTimeout(), CLOSE_PATIENCE);
+        producers.add(producer::isClosed, left -> producer.close(Timeouts.min(left, patience)));
+        senders.add(producer, producer::flush);
+        producer.whenClosed(() -> senders.remove(producer));
         return producer;
     }
 
@@ -221,13 +228,13 @@ public final class HoldfastClient implements AutoCloseable {
     public PreparedChecker newPreparedChecker(String group, PreparedChecker.Handler handler) {
         PreparedChecker checker = new PreparedChecker(group, handler, calls, callbacks);
         checker.start();
-        consumers.add(checker::isClosed, checker::close);
+        consumers.add(checker::isClosed, left -> checker.close(Timeouts.min(left, PreparedChecker.CLOSE_PATIENCE)));
         return checker;
     }
 
     public Reader newReader(ReaderSettings settings) {
         Reader reader = new Reader(settings, connections, routes, timer, topics(), check);
-        consumers.add(reader::isClosed, reader::close);
+        consumers.add(reader::isClosed, left -> reader.close());
         return reader;
     }
 
@@ -244,7 +251,7 @@ public final class HoldfastClient implements AutoCloseable {
     /** Creates a member of a queue group. The caller settles the records. */
     public QueueConsumer newQueueConsumer(QueueSettings settings) {
         QueueConsumer consumer = new QueueConsumer(settings, null, false, connections, routes, timer, callbacks);
-        consumers.add(consumer::isClosed, consumer::close);
+        consumers.add(consumer::isClosed, left -> consumer.close(Timeouts.min(left, QueueConsumer.CLOSE_PATIENCE)));
         return consumer;
     }
 
@@ -280,6 +287,9 @@ public final class HoldfastClient implements AutoCloseable {
     }
 
     private QueueWorker worker(QueueSettings settings, int threads, QueueWorker.Processing processing) {
+        if (threads < 1) {
+            throw new IllegalArgumentException("give the worker at least 1 thread, not " + threads);
+        }
         PrefetchWindow window = new PrefetchWindow(threads);
         QueueConsumer consumer = new QueueConsumer(
                 settings,
@@ -290,7 +300,7 @@ public final class HoldfastClient implements AutoCloseable {
                 timer,
                 callbacks);
         QueueWorker worker = new QueueWorker(consumer, threads, window, processing, timer, callbacks);
-        consumers.add(worker::isClosed, worker::close);
+        consumers.add(worker::isClosed, left -> worker.close(Timeouts.min(left, QueueWorker.CLOSE_PATIENCE)));
         return worker;
     }
 
@@ -313,17 +323,20 @@ public final class HoldfastClient implements AutoCloseable {
      */
     @Override
     public void close() {
+        close(Timeouts.FOR_EVER);
+    }
+
+    /** The same as {@link #close()}, but handlers and records together have at most this time. */
+    public void close(Duration timeout) {
+        long deadline = Timeouts.deadline(timeout);
         closing.close(() -> {
-            consumers.close();
-            producers.close();
+            consumers.close(Timeouts.left(deadline));
+            producers.close(Timeouts.left(deadline));
+            senders.close();
             routes.close();
             connections.close();
             callbacks.execute(timer::shutdownNow); // callbacks that wait for later ones need the timer
             callbacks.close();
         });
-    }
-
-    private static Duration min(Duration a, Duration b) {
-        return a.compareTo(b) < 0 ? a : b;
     }
 }

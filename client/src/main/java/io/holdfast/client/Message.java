@@ -5,12 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.RecordHeader;
 import io.holdfast.subject.Subject;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message to publish to a subject. Arrays are not copied, so do not change them until the message is acknowledged.
+ * A message to publish to a subject. The client copies its arrays, so you can change them when {@code publish} has returned.
  *
  * @param subject tokens with dots between them, such as {@code orders.eu.created}
  * @param key chooses the partition in the home of the subject; null: the subject chooses it
@@ -71,6 +72,16 @@ public record Message(
 
     /** Sets the message id. A home with a dedup window stores only the first message with this id, so it is safe to publish it again. */
     public Message withMessageId(String id) {
-        return withHeader(HeaderNames.MESSAGE_ID, id);
+        return with(HeaderNames.MESSAGE_ID, id);
+    }
+
+    /** Schedules the message for the time that is so long after this call, like {@link ProducerRecord#withDelay}. It needs a home. */
+    public Message withDelay(Duration delay) {
+        long dueMs = System.currentTimeMillis() + Timeouts.limited(delay).toMillis();
+        return with(HeaderNames.DELIVER_AT_MS, Long.toString(dueMs));
+    }
+
+    private Message with(String header, String text) {
+        return new Message(subject, key, value, ProducerRecord.replaced(headers, header, text), replyTo, timestampMs);
     }
 }

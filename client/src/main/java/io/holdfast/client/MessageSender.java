@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -34,6 +35,7 @@ final class MessageSender {
     private final UnaryCalls calls;
     private final Callbacks callbacks;
     private final long bytesMax;
+    private final Warning unpublished = new Warning("a message may not have been published");
     private final Deque<Pending> waiting = new ArrayDeque<>();
     /** Of the messages whose futures are not complete. */
     private long heldBytes;
@@ -52,10 +54,10 @@ final class MessageSender {
         this.bytesMax = bytesMax;
     }
 
-    /** Waits for memory, at most for the timeout of a call. */
-    synchronized CompletableFuture<Optional<RecordPosition>> send(Record record) {
+    /** Waits for memory, at most for this time. */
+    synchronized CompletableFuture<Optional<RecordPosition>> send(Record record, Duration wait) {
         long bytes = record.getSerializedSize() + OVERHEAD_BYTES * (1L + record.getHeadersCount());
-        if (!await(() -> closed || heldBytes == 0 || heldBytes + bytes <= bytesMax, calls.timeout())) {
+        if (!await(() -> closed || heldBytes == 0 || heldBytes + bytes <= bytesMax, wait)) {
             throw HoldfastException.notApplied(
                     ErrorReason.OVERLOADED,
                     "publish more slowly: " + heldBytes + " bytes of earlier messages still wait for the cluster");
@@ -167,7 +169,7 @@ final class MessageSender {
     }
 
     private void fail(Pending message, HoldfastException failure) {
-        complete(message, () -> message.result.completeExceptionally(failure));
+        complete(message, () -> unpublished.fail(message.result, failure));
     }
 
     private synchronized void complete(Pending message, Runnable completion) {
@@ -184,15 +186,27 @@ final class MessageSender {
         notifyAll();
     }
 
-    /** Waits until all earlier messages have their results. */
-    void flush() {
-        synchronized (this) {
-            long earlier = accepted;
-            await(() -> answered >= earlier, Duration.ofNanos(Long.MAX_VALUE));
+    /** Waits until all earlier messages have their results. Their futures are then complete, unless the caller may be a callback. */
+    synchronized void flush(long deadline) {
+        long earlier = accepted;
+        if (!await(() -> answered >= earlier, Timeouts.left(deadline))
+                || (earlier > 0 && !callbacks.isUserCode() && !awaitCallbacks(deadline))) {
+            throw new HoldfastException(
+                    ErrorReason.DEADLINE_EXPIRED,
+                    WriteOutcome.UNKNOWN,
+                    "allow more time or look at the cluster: messages are not acknowledged yet");
         }
-        if (!callbacks.isUserCode()) {
-            CompletableFuture.runAsync(() -> {}, callbacks).join();
-        }
+    }
+
+    private boolean awaitCallbacks(long deadline) {
+        AtomicBoolean haveRun = new AtomicBoolean();
+        callbacks.execute(() -> {
+            synchronized (this) {
+                haveRun.set(true);
+                notifyAll();
+            }
+        });
+        return await(haveRun::get, Timeouts.left(deadline));
     }
 
     /** Messages that are not sent within this time fail. */

@@ -1,19 +1,24 @@
 package io.holdfast.client;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** The open producers, readers and consumers of a client, which are closed with it. Thread-safe. */
 final class OpenParts {
     private final List<Part> parts = new ArrayList<>();
     private boolean closed;
 
-    private record Part(BooleanSupplier isClosed, Runnable close) {}
+    private record Part(BooleanSupplier isClosed, Consumer<Duration> close) {}
 
-    /** @throws HoldfastException if the client is closed. It then closes the part, too */
-    void add(BooleanSupplier isClosed, Runnable close) {
+    /**
+     * @param close gets the time that the client has left
+     * @throws HoldfastException if the client is closed. It then closes the part, too
+     */
+    void add(BooleanSupplier isClosed, Consumer<Duration> close) {
         synchronized (this) {
             if (!closed) {
                 parts.removeIf(part -> part.isClosed.getAsBoolean());
@@ -21,7 +26,7 @@ final class OpenParts {
                 return;
             }
         }
-        close.run();
+        close.accept(Timeouts.FOR_EVER);
         throw closed();
     }
 
@@ -30,7 +35,7 @@ final class OpenParts {
     }
 
     /** Closes all parts at the same time. */
-    void close() {
+    void close(Duration timeout) {
         List<Part> open;
         synchronized (this) {
             closed = true;
@@ -43,7 +48,7 @@ final class OpenParts {
                             Thread thread = new Thread(
                                     () -> {
                                         try {
-                                            part.close.run();
+                                            part.close.accept(timeout);
                                         } finally {
                                             done.complete(null);
                                         }

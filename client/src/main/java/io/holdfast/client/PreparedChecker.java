@@ -11,6 +11,7 @@ import io.holdfast.v1.WatchPreparedResponse;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class PreparedChecker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PreparedChecker.class);
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
+    static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
 
     private final String group;
     private final Handler handler;
@@ -150,10 +151,15 @@ public final class PreparedChecker implements AutoCloseable {
     /** Takes no more questions. A handler that is running has 30 s to return. If a handler calls this method, it returns at once. */
     @Override
     public void close() {
+        close(CLOSE_PATIENCE);
+    }
+
+    /** The same as {@link #close()}, but a handler has this time. */
+    public void close(Duration timeout) {
         watches.cancel(null);
         closing.close(() -> {
             try {
-                thread.join(CLOSE_PATIENCE.toMillis());
+                TimeUnit.NANOSECONDS.timedJoin(thread, Timeouts.limited(timeout).toNanos());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -34,6 +34,7 @@ public final class Producer implements AutoCloseable {
     private final Closing closing;
     private final ScheduledExecutorService timer;
     private final TransactionAccepts accepts;
+    private final Warning unstored = new Warning("a record may not have been stored");
     /** Null if the producer is not transactional. */
     private final @Nullable ProducerTransactions transactions;
 
@@ -79,29 +80,47 @@ public final class Producer implements AutoCloseable {
      * Sends a record. Blocks while the producer's memory is full. The first call also waits until the topic and the producer's id are
      * known.
      *
-     * @return completes when a majority of replicas has the record on disk
+     * @return completes when a majority of replicas has the record on disk. A failure that nothing waits for is also logged
      * @throws HoldfastException if the record cannot be queued now. It was certainly not stored. If the record is larger than the nodes
      *     accept, the future fails instead
      */
     public CompletableFuture<RecordPosition> send(ProducerRecord record) {
-        SendFuture future = new SendFuture();
-        send(record, future);
+        return send(record, settings.deliveryTimeout());
+    }
+
+    /**
+     * The same as {@link #send(ProducerRecord)}, but it blocks for at most this time. The record then has the whole delivery timeout.
+     *
+     * @throws HoldfastException OVERLOADED if the producer's memory stays full
+     */
+    public CompletableFuture<RecordPosition> send(ProducerRecord record, Duration timeout) {
+        SendFuture future = new SendFuture(transactions == null ? unstored : null);
+        send(record, future, Timeouts.limited(timeout));
         return future;
     }
 
     CompletableFuture<RecordPosition> send(ProducerRecord record, TransactionSends transaction) {
-        SendFuture future = new SendFuture();
-        sendIn(transaction, record, future);
+        SendFuture future = new SendFuture(null);
+        sendIn(transaction, record, future, settings.deliveryTimeout());
         return future;
     }
 
     private static final class SendFuture extends CompletableFuture<RecordPosition> implements SendCallback {
+        /** Null in a transaction, whose commit reports the failure. */
+        private final @Nullable Warning unstored;
+
+        SendFuture(@Nullable Warning unstored) {
+            this.unstored = unstored;
+        }
+
         @Override
         public void onCompletion(@Nullable RecordPosition position, @Nullable HoldfastException failure) {
-            if (failure != null) {
+            if (failure == null) {
+                complete(position);
+            } else if (unstored == null) {
                 completeExceptionally(failure);
             } else {
-                complete(position);
+                unstored.fail(this, failure);
             }
         }
     }
@@ -113,15 +132,19 @@ public final class Producer implements AutoCloseable {
      *     record is larger than the nodes accept, the callback gets the failure before this method returns
      */
     public void send(ProducerRecord record, SendCallback callback) {
+        send(record, callback, settings.deliveryTimeout());
+    }
+
+    private void send(ProducerRecord record, SendCallback callback, Duration wait) {
         if (transactions == null) {
-            queue(record, callback, null);
+            queue(record, callback, null, wait);
             return;
         }
         TransactionSends transaction = identity.transaction();
         if (transaction == null) {
             throw TransactionSends.notOpen();
         }
-        sendIn(transaction, record, callback);
+        sendIn(transaction, record, callback, wait);
     }
 
     /**
@@ -133,24 +156,25 @@ public final class Producer implements AutoCloseable {
      * @return if it fails, do not commit your database. A cluster below feature level 4 refuses the record
      */
     public CompletableFuture<PreparedRecord> prepare(String group, ProducerRecord record) {
-        PreparedSend prepared = new PreparedSend(group, record);
+        PreparedSend prepared = new PreparedSend(group, record, unstored);
         send(prepared.record(), prepared);
         return prepared.result();
     }
 
-    private void sendIn(TransactionSends transaction, ProducerRecord record, SendCallback callback) {
+    private void sendIn(TransactionSends transaction, ProducerRecord record, SendCallback callback, Duration wait) {
         try {
-            queue(record, callback, transaction);
+            queue(record, callback, transaction, wait);
         } catch (HoldfastException e) {
             transaction.fail(e);
             throw e;
         }
     }
 
-    private void queue(ProducerRecord record, SendCallback callback, @Nullable TransactionSends transaction) {
+    private void queue(
+            ProducerRecord record, SendCallback callback, @Nullable TransactionSends transaction, Duration wait) {
         LogRecord log = record.toLog();
         int bytes = RecordBatchBuilder.sizeInBytesMax(log);
-        int partitions = partitions(record.topic());
+        int partitions = partitions(record.topic(), wait);
         Integer asked = record.partition();
         if (asked != null && (asked < 0 || asked >= partitions)) {
             throw HoldfastException.notApplied(
@@ -171,9 +195,11 @@ public final class Producer implements AutoCloseable {
             callback.onCompletion(null, tooLarge);
             return;
         }
-        identity.open();
+        if (!identity.isKnown()) {
+            within(wait, identity::open);
+        }
         synchronized (lock) {
-            memory.awaitRoomFor(bytes, settings.deliveryTimeout());
+            memory.awaitRoomFor(bytes, wait);
             checkNotClosed();
             identity.checkUsable();
             if (accumulator.knows(record.topic())) {
@@ -186,7 +212,7 @@ public final class Producer implements AutoCloseable {
         }
         // The topic was deleted, or created again, since the producer or this call looked at the routes.
         watch.onRoutes();
-        queue(record, callback, transaction);
+        queue(record, callback, transaction, wait);
     }
 
     private void checkNotClosed() {
@@ -231,11 +257,17 @@ public final class Producer implements AutoCloseable {
     }
 
     /** Waits until the records of a transaction are stored. Also waits for their callbacks, unless the caller may be one of them. */
-    void flush(TransactionSends transaction) {
-        transaction.flush(settings.deliveryTimeout().plus(CALLBACK_PATIENCE));
+    void flush(TransactionSends transaction, long deadline) {
+        transaction.flush(
+                Timeouts.min(Timeouts.left(deadline), settings.deliveryTimeout().plus(CALLBACK_PATIENCE)));
         if (!callbacks.isUserCode()) {
-            await(accumulator.unsettled(), CALLBACK_PATIENCE);
+            await(accumulator.unsettled(), Timeouts.min(Timeouts.left(deadline), CALLBACK_PATIENCE));
         }
+    }
+
+    /** See {@link UnaryCalls#within}. */
+    void within(Duration timeout, Runnable calls) {
+        UnaryCalls.within(timeout, timer, calls);
     }
 
     /**
@@ -245,20 +277,14 @@ public final class Producer implements AutoCloseable {
      * @throws HoldfastException if the topic is not found
      */
     public int recordBytesMax(String topic) {
-        partitions(topic);
+        partitions(topic, settings.deliveryTimeout());
         SizeLimits limits = routes.limits().raisedBy(routes.ranges(topic).batchBytesMax());
         return Math.min(limits.recordBytes(), limits.batchBytes());
     }
 
-    private int partitions(String topic) {
+    private int partitions(String topic, Duration wait) {
         int known = routes.partitionsIfKnown(topic);
-        return known > 0
-                ? known
-                : routes.partitions(topic, min(settings.deliveryTimeout(), TOPIC_PATIENCE_MAX), check::notFound);
-    }
-
-    private static Duration min(Duration a, Duration b) {
-        return a.compareTo(b) < 0 ? a : b;
+        return known > 0 ? known : routes.partitions(topic, Timeouts.min(wait, TOPIC_PATIENCE_MAX), check::notFound);
     }
 
     /**
@@ -267,6 +293,26 @@ public final class Producer implements AutoCloseable {
      * @throws IllegalStateException if a callback calls this method, because it would wait for itself, or if a callback does not return
      */
     public void flush() {
+        if (!tryFlush(settings.deliveryTimeout().plus(CALLBACK_PATIENCE))) {
+            throw new IllegalStateException("let callbacks return: one has run for " + CALLBACK_PATIENCE + " or more");
+        }
+    }
+
+    /**
+     * The same as {@link #flush()}, but it waits for at most this time.
+     *
+     * @throws HoldfastException DEADLINE_EXPIRED if records are left. The producer continues to send them
+     */
+    public void flush(Duration timeout) {
+        if (!tryFlush(Timeouts.limited(timeout))) {
+            throw new HoldfastException(
+                    ErrorReason.DEADLINE_EXPIRED,
+                    WriteOutcome.UNKNOWN,
+                    "allow more time or look at the cluster: records are not acknowledged yet");
+        }
+    }
+
+    private boolean tryFlush(Duration timeout) {
         if (callbacks.isUserCode()) {
             throw new IllegalStateException("do not call flush from a callback: it would wait for itself");
         }
@@ -275,12 +321,12 @@ public final class Producer implements AutoCloseable {
             sender.flush();
             unsettled = accumulator.unsettled();
         }
-        boolean settled = await(unsettled, settings.deliveryTimeout().plus(CALLBACK_PATIENCE));
-        synchronized (lock) {
-            sender.flushed();
-        }
-        if (!settled) {
-            throw new IllegalStateException("let callbacks return: one has run for " + CALLBACK_PATIENCE + " or more");
+        try {
+            return await(unsettled, timeout);
+        } finally {
+            synchronized (lock) {
+                sender.flushed();
+            }
         }
     }
 
@@ -311,7 +357,7 @@ public final class Producer implements AutoCloseable {
      * aborted.
      */
     public void close(Duration timeout) {
-        closing.close(() -> end(timeout));
+        closing.close(() -> end(Timeouts.limited(timeout)));
     }
 
     private void end(Duration timeout) {
@@ -336,9 +382,13 @@ public final class Producer implements AutoCloseable {
             watch.close();
         }
         if (transactions != null) {
-            UnaryCalls.within(min(timeout, ABORT_PATIENCE), timer, transactions::close);
+            within(Timeouts.min(timeout, ABORT_PATIENCE), transactions::close);
         }
         await(unsettled, CALLBACK_PATIENCE);
+    }
+
+    void whenClosed(Runnable action) {
+        closing.whenDone(action);
     }
 
     boolean isClosed() {

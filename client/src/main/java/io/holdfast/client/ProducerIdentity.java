@@ -29,11 +29,13 @@ final class ProducerIdentity {
         known = !settings.idempotent();
     }
 
-    /** Requests the id from the cluster, if it is not known. Blocks, so it must be called without the lock. */
+    /** Whether {@link #open} is needless. */
+    boolean isKnown() {
+        return known;
+    }
+
+    /** Requests the id from the cluster. Blocks, so it must be called without the lock. */
     void open() {
-        if (known) {
-            return;
-        }
         OpenProducerRequest request =
                 OpenProducerRequest.newBuilder().setName(name()).build();
         // To open it twice uses up an id or an epoch, and does no harm.

@@ -15,7 +15,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record to send. Arrays are not copied, so do not change them until the record is acknowledged.
+ * A record to send. The producer copies its arrays, so you can change them when {@code send} has returned. Each method {@code with...}
+ * replaces an earlier value.
  *
  * @param partition null: the partition of the key, else of the subject, else of the message id, else any partition
  */
@@ -38,7 +39,7 @@ public record ProducerRecord(
 
     /** Sets the time after the append during which queue groups deliver the record. */
     public ProducerRecord withTimeToLive(Duration ttl) {
-        return with(HeaderNames.TTL_MS, Long.toString(ttl.toMillis()));
+        return with(HeaderNames.TTL_MS, Long.toString(Timeouts.limited(ttl).toMillis()));
     }
 
     /**
@@ -59,6 +60,11 @@ public record ProducerRecord(
      */
     public ProducerRecord withDeliverAt(Instant time) {
         return with(HeaderNames.DELIVER_AT_MS, Long.toString(time.toEpochMilli()));
+    }
+
+    /** The same as {@link #withDeliverAt} with the time that is so long after this call. */
+    public ProducerRecord withDelay(Duration delay) {
+        return withDeliverAt(Instant.now().plus(Timeouts.limited(delay)));
     }
 
     /**
@@ -101,11 +107,7 @@ public record ProducerRecord(
                     ErrorReason.INVALID_REQUEST,
                     "remove the header " + HeaderNames.DELIVER_AT_MS + ": a prepared record has no delivery time");
         }
-        List<RecordHeader> others = headers.stream()
-                .filter(one -> !one.name().equals(HeaderNames.PREPARED_BY))
-                .toList();
-        ProducerRecord record = new ProducerRecord(topic, partition, key, value, others, timestampMs)
-                .with(HeaderNames.PREPARED_BY, group);
+        ProducerRecord record = with(HeaderNames.PREPARED_BY, group);
         return header(HeaderNames.MESSAGE_ID) == null
                 ? record.withMessageId(UUID.randomUUID().toString())
                 : record;
@@ -140,9 +142,14 @@ public record ProducerRecord(
     }
 
     private ProducerRecord with(String header, String value) {
-        List<RecordHeader> more = new ArrayList<>(headers);
-        more.add(new RecordHeader(header, value.getBytes(UTF_8)));
-        return new ProducerRecord(topic, partition, key, this.value, List.copyOf(more), timestampMs);
+        return new ProducerRecord(topic, partition, key, this.value, replaced(headers, header, value), timestampMs);
+    }
+
+    static List<RecordHeader> replaced(List<RecordHeader> headers, String name, String value) {
+        List<RecordHeader> changed = new ArrayList<>(headers);
+        changed.removeIf(header -> header.name().equals(name));
+        changed.add(new RecordHeader(name, value.getBytes(UTF_8)));
+        return List.copyOf(changed);
     }
 
     LogRecord toLog() {

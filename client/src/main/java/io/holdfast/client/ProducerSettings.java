@@ -35,6 +35,8 @@ public record ProducerSettings(
         if (deliveryTimeout.isNegative() || deliveryTimeout.isZero() || linger.isNegative()) {
             throw new IllegalArgumentException("deliveryTimeout must be positive, and linger must not be negative");
         }
+        deliveryTimeout = Timeouts.limited(deliveryTimeout);
+        linger = Timeouts.limited(linger);
     }
 
     /** Starts from the defaults. */

@@ -31,7 +31,7 @@ public final class QueueConsumer implements AutoCloseable {
     /** Limit of the records that wait for {@link #poll}. One response may exceed it. */
     static final long BUFFER_BYTES_MAX = 16 << 20;
 
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
+    static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
 
     /** A worker can give up a record that has waited this long for its handler. */
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
@@ -45,6 +45,7 @@ public final class QueueConsumer implements AutoCloseable {
     private final long begunNanos = System.nanoTime();
     private final LinkedBlockingQueue<QueueDelivery> buffer = new LinkedBlockingQueue<>();
     private final WaitingRuns runs = new WaitingRuns();
+    private final Warning unsettled = new Warning("a record may come again, because it was not settled");
     private final BufferRoom bytes = new BufferRoom(BUFFER_BYTES_MAX);
     /** Records that are leased here and not settled, including buffered ones. */
     private final Set<QueueDelivery> held = ConcurrentHashMap.newKeySet();
@@ -157,7 +158,7 @@ public final class QueueConsumer implements AutoCloseable {
             if (paused) {
                 resume();
             }
-            QueueDelivery next = await(System.nanoTime() + timeout.toNanos());
+            QueueDelivery next = await(Timeouts.deadline(timeout));
             if (next != null) {
                 taken(next);
                 next.returned();
@@ -252,6 +253,7 @@ public final class QueueConsumer implements AutoCloseable {
         }
         return result.whenComplete((ok, why) -> {
             if (why != null) {
+                unsettled.log(why);
                 runs.removeRunOf(delivery).forEach(this::release);
             } else if (window != null) {
                 window.settlementTook(System.nanoTime() - now);
@@ -376,23 +378,36 @@ public final class QueueConsumer implements AutoCloseable {
     /**
      * Returns all records to the group, and waits a few seconds until the nodes have confirmed it. Records that {@link #poll} has not
      * returned are available to other members at once. Those that it has returned, but that were not settled, count as failed: they are
-     * delivered again after the retry delay of the group.
+     * delivered again after the retry delay of the group. If several threads have such records, only those of the calling thread and of
+     * ended threads count as failed.
      */
     @Override
     public void close() {
-        closer.close(this::end);
+        close(CLOSE_PATIENCE);
     }
 
-    private void end() {
+    /** The same as {@link #close()}, but it waits for the nodes for this time. */
+    public void close(Duration timeout) {
+        Thread caller = Thread.currentThread();
+        closer.close(() -> end(caller, Timeouts.deadline(timeout)));
+    }
+
+    private void end(Thread caller, long deadline) {
         finish();
-        for (QueueDelivery delivery : held) {
-            if (delivery.isForgotten()) {
+        List<QueueDelivery> forgotten =
+                held.stream().filter(QueueDelivery::isForgotten).toList();
+        boolean isShared =
+                forgotten.stream().map(QueueDelivery::taker).distinct().count() > 1;
+        for (QueueDelivery delivery : forgotten) {
+            Thread taker = delivery.taker();
+            if (isShared && taker != null && taker != caller && taker.isAlive()) {
+                delivery.release();
+            } else {
                 delivery.retry(null, "its consumer was closed before it settled the record");
             }
         }
-        long deadline = System.nanoTime() + CLOSE_PATIENCE.toNanos();
         try {
-            while (stream.isBusy() && failure == null && System.nanoTime() < deadline) {
+            while (stream.isBusy() && failure == null && System.nanoTime() - deadline < 0) {
                 Thread.sleep(2);
                 releaseBuffered(); // a record may have arrived at the moment when the consumer was closed
             }

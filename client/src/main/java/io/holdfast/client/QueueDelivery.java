@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueueDelivery {
     private static final long NO_LIMIT = Long.MAX_VALUE / 2;
+    private static final Duration RETRY_DELAY_MAX = Duration.ofDays(30);
 
     private final QueueConsumer consumer;
     private final ReceivedRecord record;
@@ -27,8 +28,8 @@ public final class QueueDelivery {
     /** An extension cannot go beyond this time. */
     private volatile long latestEndNanos;
 
-    /** Whether the caller has it, and not only the buffer. */
-    private volatile boolean returned;
+    /** The thread whose poll has returned it; null while it is in the buffer. */
+    private volatile @Nullable Thread taker;
 
     private volatile boolean settled;
     /** The first record of its run: see {@link WaitingRuns}. */
@@ -101,9 +102,14 @@ public final class QueueDelivery {
      * The record failed. It is delivered again, or is dead if it has reached the group's limit of failures.
      *
      * @param delay time until the next delivery; null for the group's retry delay
+     * @throws IllegalArgumentException if the delay is longer than 30 days
      */
     public CompletableFuture<Void> retry(@Nullable Duration delay, String reason) {
-        return settle(Settlement.Outcome.RETRY, delay, reason);
+        // The node would refuse the whole request, with the settlements of other records.
+        if (delay != null && delay.compareTo(RETRY_DELAY_MAX) > 0) {
+            throw new IllegalArgumentException("choose a delay of at most 30 days, not " + delay);
+        }
+        return settle(Settlement.Outcome.RETRY, delay == null ? null : Timeouts.limited(delay), reason);
     }
 
     /** The record can never be processed. It is dead now, without a retry. */
@@ -165,12 +171,17 @@ public final class QueueDelivery {
 
     /** A poll returns it. */
     void returned() {
-        returned = true;
+        taker = Thread.currentThread();
+    }
+
+    @Nullable
+    Thread taker() {
+        return taker;
     }
 
     /** Whether a caller has got the record and has not settled it. */
     boolean isForgotten() {
-        return returned && !settled;
+        return taker != null && !settled;
     }
 
     private Duration lease() {

@@ -78,9 +78,9 @@ public final class QueueLeases {
         }
         List<Delivery> deliveries = plenty ? pollOneLeader(request.build()) : List.of();
         if (deliveries.isEmpty()) {
-            request.setWait(Durations.fromMillis(wait.toMillis()));
-            deliveries =
-                    calls.call(false, null, channel -> poll(channel, request.build(), wait.toMillis() + ANSWER_MS));
+            long waitMs = Timeouts.limited(wait).toMillis();
+            request.setWait(Durations.fromMillis(waitMs));
+            deliveries = calls.call(false, null, channel -> poll(channel, request.build(), waitMs + ANSWER_MS));
         }
         plenty = !deliveries.isEmpty() && deliveries.size() >= recordsMax;
         return deliveries.stream().map(this::leased).toList();

@@ -36,6 +36,10 @@ public record QueueSettings(
         if (pollTimeout.isNegative() || pollTimeout.isZero()) {
             throw new IllegalArgumentException("pollTimeout must be positive");
         }
+        if (prefetch < 1 && !adaptsPrefetch) {
+            throw new IllegalArgumentException("choose a prefetch of 1 or more, not " + prefetch);
+        }
+        pollTimeout = Timeouts.limited(pollTimeout);
     }
 
     /** With a fixed prefetch. */

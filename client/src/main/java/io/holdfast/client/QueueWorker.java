@@ -27,12 +27,14 @@ public final class QueueWorker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(QueueWorker.class);
     private static final Duration POLL = Duration.ofMillis(200);
     private static final long RENEW_CHECK_MS = 50;
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
+    static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
+    static final String HANDLER_FAILED = "the handler of a worker has failed";
 
     private final QueueConsumer consumer;
     private final PrefetchWindow window;
     private final Processing processing;
     private final Closing closer;
+    private final Warning stalled = new Warning("a worker gets no records, and keeps trying");
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicInteger running;
     /** The records whose handlers are running. */
@@ -139,6 +141,9 @@ public final class QueueWorker implements AutoCloseable {
                 }
             }
         } catch (HoldfastException e) {
+            if (!closing) {
+                LOG.error("a worker of a queue group stops: {}", e.getMessage());
+            }
             fail(e);
         } catch (RuntimeException | Error e) {
             LOG.error("a worker of a queue group stops", e);
@@ -156,7 +161,8 @@ public final class QueueWorker implements AutoCloseable {
             return consumer.poll(POLL);
         } catch (HoldfastException e) {
             if (e.isRetryable()) {
-                return null; // no node has answered yet, or records are damaged: see failure()
+                stalled.log(e); // no node has answered yet, or records are damaged
+                return null;
             }
             throw e;
         }
@@ -171,11 +177,12 @@ public final class QueueWorker implements AutoCloseable {
 
     /** Accepts each record when the handler returns. */
     static Processing accepting(Handler handler) {
+        Warning failed = new Warning(HANDLER_FAILED);
         return delivery -> {
             try {
                 handler.handle(delivery.record());
             } catch (Throwable e) { // an Error may also be caused by the record
-                fail(delivery, e);
+                fail(delivery, e, failed);
                 return;
             }
             delivery.accept();
@@ -183,10 +190,11 @@ public final class QueueWorker implements AutoCloseable {
     }
 
     /** Settles a record whose handler has thrown. */
-    static void fail(QueueDelivery delivery, Throwable thrown) {
+    static void fail(QueueDelivery delivery, Throwable thrown, Warning failed) {
         if (thrown instanceof RejectedException) {
             delivery.reject(reason(thrown));
         } else {
+            failed.log(thrown);
             delivery.retry(null, reason(thrown));
         }
     }
@@ -210,13 +218,17 @@ public final class QueueWorker implements AutoCloseable {
      */
     @Override
     public void close() {
-        closing = true;
-        closer.close(this::end);
+        close(CLOSE_PATIENCE);
     }
 
-    private void end() {
+    /** The same as {@link #close()}, but running handlers have this time. The nodes then have up to 5 s to confirm the settlements. */
+    public void close(Duration timeout) {
+        closing = true;
+        closer.close(() -> end(Timeouts.deadline(timeout)));
+    }
+
+    private void end(long deadline) {
         consumer.finish();
-        long deadline = System.nanoTime() + CLOSE_PATIENCE.toNanos();
         try {
             for (Thread thread : threads) {
                 long leftMs = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());

@@ -171,7 +171,7 @@ public final class Reader implements AutoCloseable, Iterable<ReceivedRecord> {
      * @throws HoldfastException if a partition cannot be read any further
      */
     public @Nullable ReceivedRecord poll(Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long deadline = Timeouts.deadline(timeout);
         while (true) {
             Chunk chunk = current;
             if (chunk != null && nextInCurrent < chunk.records().size()) {

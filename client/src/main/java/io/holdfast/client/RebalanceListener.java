@@ -1,6 +1,7 @@
 package io.holdfast.client;
 
 import java.util.Collection;
+import org.slf4j.LoggerFactory;
 
 /**
  * Is notified of changes of the partitions that a {@link GroupConsumer} owns. {@link GroupConsumer#poll} and {@link GroupConsumer#close}
@@ -19,7 +20,10 @@ public interface RebalanceListener {
 
     /**
      * The consumer no longer owns the partitions, because the group has not heard from it in time, or because offsets were reset. Their
-     * commits are refused. Another member may already process their records.
+     * commits are refused. Another member may already process their records. By default, it logs a warning.
      */
-    default void onLost(Collection<TopicPartition> partitions) {}
+    default void onLost(Collection<TopicPartition> partitions) {
+        LoggerFactory.getLogger(RebalanceListener.class)
+                .warn("a consumer has lost {}: the next owner gets the uncommitted records again", partitions);
+    }
 }

@@ -2,6 +2,7 @@ package io.holdfast.client;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -13,7 +14,7 @@ public final class Responder implements AutoCloseable {
     public static final String DEFAULT_GROUP = "responders";
 
     private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
+    static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
 
     private final Subscription requests;
     private final Handler handler;
@@ -87,10 +88,15 @@ public final class Responder implements AutoCloseable {
     /** Takes no more requests. A handler that is running has 30 s to return. If a handler calls this method, it returns at once. */
     @Override
     public void close() {
+        close(CLOSE_PATIENCE);
+    }
+
+    /** The same as {@link #close()}, but a handler has this time. */
+    public void close(Duration timeout) {
         requests.close();
         closing.close(() -> {
             try {
-                thread.join(CLOSE_PATIENCE.toMillis());
+                TimeUnit.NANOSECONDS.timedJoin(thread, Timeouts.limited(timeout).toNanos());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

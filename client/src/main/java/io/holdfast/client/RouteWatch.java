@@ -30,11 +30,13 @@ final class RouteWatch implements AutoCloseable {
 
     private static final long SILENCE_MS = 3_000;
     private static final long SHORT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Connections connections;
     private final ScheduledExecutorService timer;
     private final Consumer<GetRoutesResponse> onRoutes;
     private final Runnable onRefusal;
+    private final Warning outage = new Warning("the client has no connection, and keeps trying");
     private int nextSeed;
     /** Number of streams in a row that ended early. */
     private int shortStreams;
@@ -48,6 +50,7 @@ final class RouteWatch implements AutoCloseable {
     private final Map<String, Context.CancellableContext> streams = new HashMap<>();
 
     private boolean isAnswered;
+    private long unansweredSinceNanos = System.nanoTime();
     private @Nullable ScheduledFuture<?> nextStart;
 
     /**
@@ -70,6 +73,9 @@ final class RouteWatch implements AutoCloseable {
         Context.CancellableContext context;
         String address;
         synchronized (this) {
+            if (!closed && !isAnswered && System.nanoTime() - unansweredSinceNanos > OUTAGE_NANOS) {
+                outage.log(noneAnswers());
+            }
             address = closed || isAnswered ? null : nextWithoutStream();
             if (address == null) {
                 return;
@@ -150,6 +156,7 @@ final class RouteWatch implements AutoCloseable {
 
     private synchronized void again(String address, Context.CancellableContext ended, long begunNanos) {
         if (streams.remove(address, ended) && !closed) {
+            unansweredSinceNanos = isAnswered ? System.nanoTime() : unansweredSinceNanos;
             isAnswered = false;
             shortStreams = System.nanoTime() - begunNanos < SHORT_NANOS ? shortStreams + 1 : 0;
             startIn(shortStreams < connections.known().size() ? RETRY_MS : SLOW_RETRY_MS);

@@ -66,7 +66,12 @@ public final class Subjects {
      * @throws HoldfastException if the message is too large, the wait is over, or the client is closed
      */
     public CompletableFuture<Optional<RecordPosition>> publish(Message message) {
-        return messages.send(checked(message));
+        return publish(message, calls.timeout());
+    }
+
+    /** The same as {@link #publish(Message)}, but it waits for earlier messages for at most this time. */
+    public CompletableFuture<Optional<RecordPosition>> publish(Message message, Duration timeout) {
+        return messages.send(checked(message), Timeouts.limited(timeout));
     }
 
     /** The node knows the limit of the home. A message that no home accepts would break the call. */
@@ -78,8 +83,18 @@ public final class Subjects {
 
     /** Waits until the futures of all earlier messages and replies are complete. It does not report their failures. */
     public void flush() {
-        messages.flush();
-        replies.flush();
+        flush(Timeouts.FOR_EVER);
+    }
+
+    /**
+     * The same as {@link #flush()}, but it waits for at most this time.
+     *
+     * @throws HoldfastException DEADLINE_EXPIRED if messages are left. The client continues to send them
+     */
+    public void flush(Duration timeout) {
+        long deadline = Timeouts.deadline(timeout);
+        messages.flush(deadline);
+        replies.flush(deadline);
     }
 
     /** Subscribes to new messages; see {@link #subscribe(SubscriptionSettings, SubscriptionListener)}. */
@@ -101,7 +116,7 @@ public final class Subjects {
         SubscribeStream stream = new SubscribeStream(
                 SubjectMessages.toProto(settings), settings.bytesAheadMax(), SubscribeStream.SILENCE_MAX, calls, timer);
         Subscription subscription = new Subscription(stream, listener, settings.after());
-        consumers.add(subscription::isClosed, subscription::close);
+        consumers.add(subscription::isClosed, left -> subscription.close());
         subscription.open();
         return subscription;
     }
@@ -154,7 +169,7 @@ public final class Subjects {
             throw new IllegalArgumentException(
                     "reply only to a message with replyTo: this one to " + request.subject() + " has none");
         }
-        return replies.send(checked(Message.of(replyTo, value)));
+        return replies.send(checked(Message.of(replyTo, value)), calls.timeout());
     }
 
     /** Answers requests as a member of {@link Responder#DEFAULT_GROUP}, so that several responders share the work. */
@@ -170,7 +185,7 @@ public final class Subjects {
     public Responder serve(SubscriptionSettings settings, Responder.Handler handler) {
         Responder responder = new Responder(subscribe(settings), handler, this::reply, callbacks);
         responder.start();
-        consumers.add(responder::isClosed, responder::close);
+        consumers.add(responder::isClosed, left -> responder.close(Timeouts.min(left, Responder.CLOSE_PATIENCE)));
         return responder;
     }
 

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +56,7 @@ public final class Subscription implements AutoCloseable, Iterable<ReceivedMessa
      */
     public @Nullable ReceivedMessage poll(Duration timeout) {
         long begun = System.nanoTime();
-        long timeoutNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+        long timeoutNanos = Timeouts.limited(timeout).toNanos();
         while (!closed) {
             if (nextInCurrent < current.getMessagesCount()) {
                 ReceivedMessage message = SubjectMessages.fromProto(current.getMessages(nextInCurrent++));

@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -138,7 +139,7 @@ public final class Transaction implements AutoCloseable {
 
     /** Waits until all records are stored, and throws the first failure of the transaction. */
     void flush() {
-        producer.flush(sends);
+        producer.flush(sends, Timeouts.deadline(Timeouts.FOR_EVER));
     }
 
     /**
@@ -149,25 +150,31 @@ public final class Transaction implements AutoCloseable {
      *     committed, so do not repeat its work. Call this method again, or let the producer ask when it begins the next transaction
      */
     public void commit() {
+        commit(Timeouts.FOR_EVER);
+    }
+
+    /** The same as {@link #commit()}, but it waits for at most this time. If the records are not stored by then, it aborts. */
+    public void commit(Duration timeout) {
+        long deadline = Timeouts.deadline(timeout);
         synchronized (all) {
             if (state == State.OPEN) {
-                prepare();
+                prepare(deadline);
             }
-            resolve();
+            producer.within(Timeouts.left(deadline), this::resolve);
             if (failure != null) {
                 throw failure;
             }
         }
     }
 
-    private void prepare() {
+    private void prepare(long deadline) {
         sends.end();
         try {
-            flush();
+            producer.flush(sends, deadline);
         } catch (HoldfastException cause) {
             aborted(because(cause));
             try {
-                tellAbort();
+                producer.within(Timeouts.left(deadline), this::tellAbort);
             } catch (HoldfastException e) {
                 if (e.reason() == ErrorReason.PRODUCER_FENCED) {
                     failure = e;

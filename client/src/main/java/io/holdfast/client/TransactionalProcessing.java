@@ -9,6 +9,7 @@ final class TransactionalProcessing implements QueueWorker.Processing {
     private final List<Producer> producers;
     private final Queue<Producer> idle;
     private final QueueWorker.TransactionalHandler handler;
+    private final Warning failed = new Warning(QueueWorker.HANDLER_FAILED);
 
     /** @param producers one for each thread of the worker */
     TransactionalProcessing(List<Producer> producers, QueueWorker.TransactionalHandler handler) {
@@ -64,7 +65,7 @@ final class TransactionalProcessing implements QueueWorker.Processing {
                         .abort(); // throws if the fenced producer is this worker's, which is no failure of the record
             }
             if (!delivery.isSettled()) {
-                QueueWorker.fail(delivery, thrown);
+                QueueWorker.fail(delivery, thrown, failed);
             }
             return false;
         }

@@ -2,7 +2,6 @@ package io.holdfast.client.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.record.HeaderNames;
@@ -69,11 +68,11 @@ public final class RecordMessages {
                 Record.newBuilder().setEventTime(CommonMessages.toProto(Instant.ofEpochMilli(record.timestampMs())));
         byte[] key = record.key();
         if (key != null) {
-            proto.setKey(UnsafeByteOperations.unsafeWrap(key));
+            proto.setKey(ByteString.copyFrom(key));
         }
         byte[] value = record.value();
         if (value != null) {
-            proto.setValue(UnsafeByteOperations.unsafeWrap(value));
+            proto.setValue(ByteString.copyFrom(value));
         }
         for (RecordHeader header : record.headers()) {
             byte[] bytes = header.value();
