@@ -14,7 +14,17 @@ from collections.abc import Callable, Generator, Iterator
 PACKAGE = "holdfast_client"
 PROTOCOLS = ("__iter__", "__aiter__", "__enter__", "__exit__", "__aenter__", "__aexit__", "__await__")
 # Applications get the objects of the other classes from a client.
-CONSTRUCTED = ("Client", "AsyncClient", "HoldfastError", "Record", "DeletedRecords", "Stored", "Topic")
+CONSTRUCTED = (
+    "Client",
+    "AsyncClient",
+    "HoldfastError",
+    "Record",
+    "DeletedRecords",
+    "Stored",
+    "Topic",
+    "Retry",
+    "Reject",
+)
 
 
 def show(kind: object) -> str:
@@ -42,8 +52,8 @@ def show_result(function: Callable[..., object]) -> str:
     if inner is function or typing.get_origin(result) is not Generator:
         return show(result)
     yielded, _, returned = typing.get_args(result)
-    if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
-        return "Iterator of " + " | ".join(sorted(set(show(yielded).split(" | ")) - {"Wait"}))
+    if items := set(show(yielded).split(" | ")) - {"Step"}:
+        return "Iterator of " + " | ".join(sorted(items))
     return show(returned)
 
 
@@ -54,11 +64,13 @@ def list_parameters(name: str, parameters: list[inspect.Parameter]) -> Iterator[
         place = f"parameter {number}" if one.kind is one.POSITIONAL_OR_KEYWORD else one.kind.name.lower()
         value = "a function" if inspect.isfunction(one.default) else repr(one.default)
         default = "" if one.default is one.empty else f" = {value}"
-        yield f"{name} {place} {one.name}: {show(one.annotation)}{default}"
+        # The annotation of further keywords only lists their names for type checkers.
+        kind = "object" if one.kind is one.VAR_KEYWORD else show(one.annotation)
+        yield f"{name} {place} {one.name}: {kind}{default}"
 
 
 def list_function(name: str, function: Callable[..., object], is_method: bool) -> Iterator[str]:
-    is_async = inspect.iscoroutinefunction(function) or inspect.isasyncgenfunction(function)
+    is_async = inspect.iscoroutinefunction(function) or function.__code__.co_name == "async_loop"
     yield f"{name} returns {'async ' if is_async else ''}{show_result(function)}"
     yield from list_parameters(name, list(inspect.signature(function).parameters.values())[int(is_method) :])
 
@@ -80,7 +92,7 @@ def list_class(name: str, kind: type) -> Iterator[str]:
         yield from list_parameters(name, list(inspect.signature(kind).parameters.values()))
     for base in kind.__mro__:
         if not base.__module__.startswith(PACKAGE):
-            if base.__name__ not in ("object", "Generic"):
+            if base.__name__ not in ("object", "Generic", "Protocol"):
                 yield f"{name} is {base.__name__}"
             continue
         yield from list_attributes(name, base)

@@ -7,10 +7,9 @@ import re
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-import grpc
-
+from ._checks import check_functions, duration, positive
 from ._contexts import read_context, read_text
-from ._waiting import Closable, positive
+from ._records import AroundReceive, OnSend
 
 _ADDRESS = re.compile(r"(?:\[[0-9a-fA-F:.%]+]|[^:/\s]+):([0-9]{1,5})")
 
@@ -29,43 +28,49 @@ class Cluster:
         api_key: str | None = None,
         token: str | Callable[[], str] | None = None,
         timeout: float = 30,
+        on_send: OnSend | None = None,
+        around_receive: AroundReceive | None = None,
     ) -> None:
         """Connects at the first call. What you leave out comes from the variables and contexts of the command line."""
+        check_functions(False, on_send=on_send, token=None if isinstance(token, str) else token)
+        check_functions(False, around_receive=around_receive)
+        self._on_send, self._around_receive = on_send, around_receive
         if addresses is not None and context:
             raise ValueError("give a context or addresses, not both")
-        context = context or _variable("CONTEXT")
-        stored = read_context(context) if addresses is None and (context or not _variable("ADDRESS")) else {}
+        context = context or self._variable("CONTEXT")
+        stored = read_context(context) if addresses is None and (context or not self._variable("ADDRESS")) else {}
         if addresses is None:
-            addresses = stored.get("address") or _variable("ADDRESS") or "127.0.0.1:7400"
-        self._addresses = _parse(addresses if isinstance(addresses, str) else ",".join(addresses))
+            addresses = stored.get("address") or self._variable("ADDRESS") or "127.0.0.1:7400"
+        self._addresses = _parse(addresses if isinstance(addresses, str) else ",".join(map(str, addresses)))
         self._last_answered = random.randrange(len(self._addresses))
-        self._timeout = positive("timeout", timeout)
-        self._open: set[Closable] = set()
+        self._timeout = positive("timeout", duration("timeout", timeout))
         self._is_closed = False
+        self._last_failed: object = (
+            None  # keeps a dropped producer, so that the close of the client reports its failure
+        )
 
         if sum(map(bool, (user or password, api_key, token))) > 1:
             raise ValueError("give only one of a user with a password, an api_key and a token")
         self._login: Callable[[], str] | None = None
         bearer = api_key or token
-        if not bearer and (user := user or _variable("USER") or stored.get("user")):
-            basic = _basic(user, password or _variable("PASSWORD"))
+        if not bearer and (user := user or self._variable("USER") or stored.get("user")):
+            basic = _basic(user, password or self._variable("PASSWORD"))
             self._login = lambda: basic
         elif password:
             raise ValueError("give the user of the password")
-        elif secret := bearer or _variable("API_KEY"):
+        elif secret := bearer or self._variable("API_KEY"):
             self._login = lambda: _bearer(secret() if callable(secret) else secret)
             if isinstance(secret, str):
                 _bearer(secret)
 
-        folder = certificates or _variable("CERTIFICATES") or stored.get("certificates")
+        folder = certificates or self._variable("CERTIFICATES") or stored.get("certificates")
         self._certificates = Path(folder).absolute() if folder else None
         self._tls = read_certificates(self._certificates) if self._certificates else None
         if self._login and not folder:
             raise ValueError("set certificates, too: credentials are sent only over encrypted connections")
 
-
-def _variable(name: str) -> str | None:
-    return os.environ.get(f"HOLDFAST_{name}", "").strip() or None
+    def _variable(self, name: str) -> str | None:
+        return os.environ.get(f"HOLDFAST_{name}", "").strip() or None
 
 
 def _parse(text: str) -> list[str]:
@@ -90,11 +95,11 @@ def _bearer(secret: str) -> str:
     return "Bearer " + secret.strip()
 
 
-def read_certificates(folder: Path) -> grpc.ChannelCredentials:
+def read_certificates(folder: Path) -> list[bytes]:
     names = ["ca.crt", "client.key", "client.crt"] if os.path.exists(folder / "client.crt") else ["ca.crt"]
     files = [read_text(folder / name) for name in names]
     for name, text in zip(names, files, strict=True):
         label = "PRIVATE KEY" if name == "client.key" else "CERTIFICATE"
         if not re.search(f"-----END (RSA |EC )?{label}-----", text):
             raise ValueError(f"{folder / name} must have a {label.lower()} in the PEM format, without a password")
-    return grpc.ssl_channel_credentials(*(text.encode() for text in files))
+    return [text.encode() for text in files]

@@ -1,6 +1,6 @@
 """The errors that applications see, and their translation from gRPC."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Literal
 
 import grpc
@@ -42,6 +42,10 @@ def with_outcome(error: HoldfastError, outcome: Outcome) -> HoldfastError:
     return HoldfastError(error.reason, outcome, error.message, error.retry_after, error.details)
 
 
+def timeout_error(cause: str, outcome: Outcome) -> HoldfastError:
+    return HoldfastError("DEADLINE_EXPIRED", outcome, cause, 0)
+
+
 def closed_error(outcome: Outcome = "NOT_APPLIED") -> HoldfastError:
     return HoldfastError("CLOSED", outcome, "open a new one: this object is closed, or is from before a fork")
 
@@ -51,6 +55,12 @@ def item_error(error: Message) -> HoldfastError:
     outcome = _OUTCOMES.get(enum_name("WriteOutcome", error.outcome).removeprefix("WRITE_OUTCOME_"), "UNKNOWN")
     retry_after = seconds(error.retry_after) if error.HasField("retry_after") else None
     return HoldfastError(reason, outcome, error.message, retry_after, error.metadata)
+
+
+def raise_item_errors(results: Iterable[Message]) -> None:
+    for result in results:
+        if result.HasField("error"):
+            raise item_error(result.error)
 
 
 def call_error(failure: grpc.RpcError, address: str) -> HoldfastError:

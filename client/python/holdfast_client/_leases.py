@@ -1,102 +1,142 @@
 """Keeps the leases of a worker alive, and settles them: QueueService.Settle."""
 
 import math
-import threading
+from itertools import islice
 from time import monotonic
+from typing import Any
 
-from ._api import Message, encode, seconds
+from ._api import convert, message_class
 from ._cluster import Cluster
 from ._errors import HoldfastError, closed_error, item_error, with_outcome
 from ._link import SILENCE_SECONDS, Link
-from ._waiting import Monitor, log
+from ._log import log
+from ._threads import start_thread
+from ._waiting import Monitor
 
+Settlement = dict[str, Any]
+
+ACCEPT: Settlement = {"outcome": "OUTCOME_ACCEPT", "even_if_expired": True}
+RELEASE: Settlement = {"outcome": "OUTCOME_RELEASE"}
+
+_Request = message_class("SettleRequest")
 _SETTLEMENTS_MAX = 1000
 
 
 class Lease:
-    def __init__(self, delivery: Message) -> None:
-        self.token, self.seconds = delivery.lease_token, seconds(delivery.lease)
-        self.request = self.encode("EXTEND", delay=self.seconds)
-        self.due = monotonic() + self.seconds / 3
-        self.deadline = math.inf  # of the settlement
-        self.is_settled = self.is_in_doubt = self.warns = False
-        self.error: HoldfastError | None = None
+    settlement: Settlement | None = None
+    error: HoldfastError | None = None
+    deadline = math.inf  # of the settlement
+    is_in_doubt = is_in_transaction = False
+    warns = True  # whether a failure goes to the log
 
-    def encode(self, outcome: str, **fields: object) -> bytes:
-        settlement = {"lease_token": self.token, "outcome": f"OUTCOME_{outcome}", **fields}
-        return encode("SettleRequest", settlements=[settlement])
+    def __init__(self, token: bytes, seconds: float, now: float) -> None:
+        self.token, self.seconds, self.renewed = token, seconds, now
 
 
 class Leases:
     """A thread sends the extensions and settlements that are due. The monitor guards all leases."""
 
     def __init__(self, cluster: Cluster, topic: str, group: str) -> None:
-        self.monitor = Monitor()
+        self.topic, self.group, self.monitor = topic, group, Monitor()
         self.held: set[Lease] = set()  # until the settlement has a result, or the lease is lost
-        self._head = encode("SettleRequest", topic=topic, group=group)
+        self.unsent: dict[Lease, None] = {}  # the settlements among them, in order
+        self.has_blocks = False  # the application settles with `with job`, or with a handler
+        self._next_extension, self._is_closed = math.inf, False
         self._link, self._timeout = Link(cluster), cluster._timeout
-        threading.Thread(target=self._run, name="holdfast-leases", daemon=True).start()
+        start_thread("leases", self._run)
 
-    def add(self, lease: Lease) -> None:
+    def add(self, leases: list[Lease]) -> None:
         with self.monitor:
-            if self._link.closed.is_set():
+            if self._is_closed:
                 raise closed_error()
-            self.held.add(lease)
-            self.monitor.notify_all()
+            self.held.update(leases)
+            first = min((lease.renewed + lease.seconds / 3 for lease in leases), default=math.inf)
+            if first < self._next_extension:
+                self._next_extension = first
+                self.monitor.notify_all()
 
-    def settle(self, lease: Lease, outcome: str, *, warns: bool, **fields: object) -> bool:
-        """False if the lease has a settlement already. With `warns`, a failure goes to the log."""
-        with self.monitor:
-            if lease.is_settled:
+    def settle(self, lease: Lease, settlement: Settlement, *, warns: bool) -> bool:
+        """False if the lease has a settlement already, or the worker is closed."""
+        with self.monitor.lock:
+            if lease.settlement or self._is_closed:
                 return False
-            lease.request = lease.encode(outcome, even_if_expired=outcome == "ACCEPT", **fields)
-            lease.is_settled, lease.warns, lease.error = True, warns, None
-            lease.due, lease.deadline = 0, monotonic() + self._timeout
-            self.add(lease)
+            lease.settlement, lease.warns, lease.error = settlement, warns, None
+            lease.deadline = monotonic() + self._timeout
+            self.held.add(lease)
+            self.unsent[lease] = None
+            if len(self.unsent) == 1:
+                self.monitor.notify_all()
             return True
 
-    def close(self) -> None:
-        self._link.close()
+    def forget(self, lease: Lease) -> None:
+        """A transaction has accepted the job."""
         with self.monitor:
-            for lease in list(self.held):
-                self._apply(lease, closed_error("UNKNOWN"))
+            lease.settlement = ACCEPT
+            self.held.discard(lease)
+            self.unsent.pop(lease, None)
             self.monitor.notify_all()
 
+    def close(self) -> None:
+        with self.monitor:
+            self._is_closed = True
+            self._apply([(lease, closed_error("UNKNOWN")) for lease in self.held], monotonic())
+        self._link.close()
+
+    def after_fork(self) -> None:
+        self.monitor, self.held, self.unsent, self._is_closed = Monitor(), set(), {}, True
+
     def _run(self) -> None:
-        while requests := self._await_due():
+        while due := self._await_due():
+            request = _Request(topic=self.topic, group=self.group)
+            for lease, settlement in due.items():
+                extension = settlement or convert("Settlement", {"outcome": "OUTCOME_EXTEND", "delay": lease.seconds})
+                request.settlements.add(lease_token=lease.token, **extension)
             # A silent node must leave time for another one.
-            timeout = min(SILENCE_SECONDS, *(lease.seconds / 6 for lease in requests))
+            sent, timeout = monotonic(), min(SILENCE_SECONDS, *(lease.seconds / 6 for lease in due))
             try:
-                response = self._link.call("QueueService/Settle", self._head + b"".join(requests.values()), timeout)
-                errors = [item_error(result.error) if result.error.reason else None for result in response.results]
+                results = self._link.call("QueueService/Settle", request.SerializeToString(), timeout).results
+                errors = [item_error(result.error) if result.HasField("error") else None for result in results]
             except HoldfastError as failure:
-                errors = [failure] * len(requests)
+                errors = [failure] * len(due)
             with self.monitor:
-                for (lease, request), error in zip(requests.items(), errors, strict=True):
-                    if lease.request is request and lease in self.held:
-                        self._apply(lease, error)
-                self.monitor.notify_all()
+                pairs = zip(due, errors, strict=True)
+                self._apply(
+                    [(one, error) for one, error in pairs if one.settlement is due[one] and one in self.held], sent
+                )
             if passing := next((error for error in errors if error and error.retry_after is not None), None):
                 self._link.fail_over(passing)
 
-    def _await_due(self) -> dict[Lease, bytes]:
+    def _await_due(self) -> dict[Lease, Settlement | None]:
+        """None stands for an extension."""
         with self.monitor:
-            while not self._link.closed.is_set():
+            while not self._is_closed:
                 now = monotonic()
-                if due := [lease for lease in self.held if lease.due <= now]:
-                    return {lease: lease.request for lease in due[:_SETTLEMENTS_MAX]}
-                self.monitor.wait(min((lease.due - now for lease in self.held), default=None))
+                due = list(islice(self.unsent, _SETTLEMENTS_MAX))
+                if now >= self._next_extension:
+                    times = {one: one.renewed + one.seconds / 3 for one in self.held if not one.settlement}
+                    self._next_extension = min(times.values(), default=math.inf)
+                    due += [lease for lease, time in times.items() if time <= now][:_SETTLEMENTS_MAX]
+                if due:
+                    return {lease: lease.settlement for lease in due}
+                self.monitor.wait(min(self._next_extension - now, 3600))
         return {}
 
-    def _apply(self, lease: Lease, error: HoldfastError | None) -> None:
-        if error and error.retry_after is not None and monotonic() < lease.deadline:
-            lease.is_in_doubt |= lease.is_settled and error.outcome != "NOT_APPLIED"
-        elif error or lease.is_settled:
-            # The outcome of LEASE_LOST covers the earlier attempts.
-            is_unknown = error and lease.is_in_doubt and error.reason != "LEASE_LOST"
-            lease.error = with_outcome(error, "UNKNOWN") if error and is_unknown else error
-            self.held.discard(lease)
-            if error and lease.warns:
-                log.warning("a job is not settled, so the group may deliver it again: %s", lease.error)
-        else:
-            lease.due = monotonic() + lease.seconds / 3
+    def _apply(self, results: list[tuple[Lease, HoldfastError | None]], sent: float) -> None:
+        failures = []
+        for lease, error in results:
+            if error and error.retry_after is not None and monotonic() < lease.deadline:
+                lease.is_in_doubt |= bool(lease.settlement) and error.outcome != "NOT_APPLIED"
+            elif error or lease.settlement:
+                # The outcome of LEASE_LOST covers the earlier attempts.
+                is_unknown = error and lease.is_in_doubt and error.reason != "LEASE_LOST"
+                lease.error = with_outcome(error, "UNKNOWN") if error and is_unknown else error
+                self.held.discard(lease)
+                self.unsent.pop(lease, None)
+                if error and lease.warns:
+                    failures.append(lease.error)
+            else:
+                lease.renewed = sent
+        self.monitor.notify_all()
+        if failures:
+            message = "%d jobs of %s have lost their lease or are not settled, so they may come again: %s"
+            log.warning(message, len(failures), self.topic, failures[0])

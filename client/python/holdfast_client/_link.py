@@ -1,134 +1,191 @@
 """Makes calls to one node at a time, and moves to the next node after a failure."""
 
+import math
+import os
 import random
 import threading
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+import weakref
+from collections.abc import Callable, Generator, Iterator
+from contextlib import closing, contextmanager, suppress
 from time import monotonic
+from typing import Literal
 
-import grpc
-
+from . import _proxy
 from ._api import Message, message_class
+from ._channel import Channel, Metadata
 from ._cluster import Cluster, read_certificates
-from ._errors import HoldfastError, call_error, closed_error, with_outcome
-from ._waiting import log
+from ._errors import HoldfastError, Outcome, closed_error, with_outcome
+from ._log import log
+from ._threads import start_thread
 
 CONNECT_SECONDS = 5
-SILENCE_SECONDS = 15
+SILENCE_SECONDS = 10
+ATTEMPT_SECONDS = 30
+# The outcome of these refusals covers the earlier attempts.
+TRANSACTION_ENDS = ("PRODUCER_FENCED", "TRANSACTION_EXPIRED", "TRANSACTION_NOT_FOUND", "TRANSACTION_NOT_OPEN")
 
-_OPTIONS = [
-    ("grpc.primary_user_agent", "holdfast-python"),
-    ("grpc.max_receive_message_length", 80 << 20),
-    ("grpc.enable_http_proxy", 0),
-    # A new channel must not inherit the dead connection, or the backoff, of an earlier one.
-    ("grpc.use_local_subchannel_pool", 1),
-    ("grpc.keepalive_time_ms", 10_000),
-    ("grpc.keepalive_timeout_ms", 5_000),
-    ("grpc.http2.ping_timeout_ms", 5_000),
-    ("grpc.http2.max_pings_without_data", 0),
-]
+AnyChannel = Channel | _proxy.ProxyChannel
+Effect = Literal["none", "repeatable", "once"]
 
 
 class Link:
-    """One thread makes the calls. Any thread can end them with `close`. Methods are named SERVICE/METHOD."""
+    """Threads can share it for calls. Any thread can end them with `close`. Methods are named SERVICE/METHOD."""
 
     def __init__(self, cluster: Cluster) -> None:
         if cluster._is_closed:
             raise closed_error()
         self.closed = threading.Event()
-        self._cluster = cluster
+        self.failures = 0  # since the last response
+        self._cluster, self._pid = cluster, os.getpid()
         self._node = cluster._last_answered
-        self._channels: dict[int, grpc.Channel] = {}
-        self._failures = 0
+        self._channels: dict[int, AnyChannel] = {}
+        self._answered: weakref.WeakKeyDictionary[AnyChannel, float] = weakref.WeakKeyDictionary()
+        weakref.finalize(self, _close_all, self._channels).atexit = False  # type: ignore[misc]
 
-    def connect(self, timeout: float = CONNECT_SECONDS) -> grpc.Channel:
-        """Tries a new connection before it carries a request, so that a failure to connect has a known outcome."""
-        if channel := self._channels.get(self._node):
-            return channel
-        cluster = self._cluster
-        target = "dns:///" + cluster._addresses[self._node]
-        if cluster._certificates:
-            with suppress(ValueError):  # the files may be in the middle of a renewal
-                cluster._tls = read_certificates(cluster._certificates)
-            channel = grpc.secure_channel(target, cluster._tls, _OPTIONS)
-        else:
-            channel = grpc.insecure_channel(target, _OPTIONS)
-        self._channels[self._node] = channel
-        if self.closed.is_set():
-            self.close()
-        try:
-            with self._translating():
-                channel.unary_unary("/grpc.health.v1.Health/Check")(b"", min(timeout, CONNECT_SECONDS))
-        except HoldfastError as error:
-            if error.reason == "CLOSED" or error.retry_after is not None:
-                raise with_outcome(error, "NOT_APPLIED") from None
+    @property
+    def is_inherited(self) -> bool:
+        return self._pid != os.getpid()
+
+    def connect(self, timeout: float = CONNECT_SECONDS, idle_max: float = math.inf) -> AnyChannel:
+        """Tries a new or idle connection before it carries a request, so that its failure has a known outcome."""
+        self._check_open("NOT_APPLIED")
+        node = self._node
+        channel = self._channels.get(node) or self._open(node)
+        if monotonic() - self._answered.get(channel, -math.inf) >= idle_max:
+            try:
+                with self._watching(channel):
+                    channel.call("/grpc.health.v1.Health/Check", b"", min(timeout, CONNECT_SECONDS), [])
+            except HoldfastError as error:
+                if error.reason == "CLOSED" or error.retry_after is not None:
+                    self._drop(channel)
+                    raise with_outcome(error, "NOT_APPLIED") from None
+            self._answered[channel] = monotonic()
         return channel
 
-    def call(self, method: str, request: bytes, timeout: float) -> Message:
+    def call(self, method: str, request: bytes, timeout: float, idle_max: float = math.inf) -> Message:
         """Makes one attempt."""
         timeout = min(max(timeout, 1), 3600)
-        channel = self.connect(timeout)
-        with self._translating():
-            return self._parse(method, channel.unary_unary(f"/holdfast.v1.{method}")(request, timeout, self._headers()))
+        channel, metadata = self.connect(timeout, idle_max), self._metadata()
+        with self._watching(channel):
+            return self._parse(channel, method, channel.call(f"/holdfast.v1.{method}", request, timeout, metadata))
 
-    def stream(self, method: str, requests: Iterator[bytes]) -> Iterator[tuple[Message, int]]:
-        """Yields each response with its size. Fails if the node is silent."""
-        channel = self.connect()
+    def repeat(self, attempt: Callable[[], Message], effect: Effect, is_over: Callable[[], bool]) -> Message:
+        """Repeats an attempt after temporary failures. With the effect `once`, only if it was surely not applied."""
+        outcome: Outcome = "NOT_APPLIED"
+        while True:
+            node = self._node
+            try:
+                return attempt()
+            except HoldfastError as error:
+                if (error.outcome != "NOT_APPLIED" and effect != "none") or error.reason in TRANSACTION_ENDS:
+                    outcome = error.outcome
+                failure = with_outcome(error, outcome)
+            if failure.retry_after is None or failure.reason in TRANSACTION_ENDS:
+                raise failure
+            if is_over() or (effect == "once" and outcome != "NOT_APPLIED"):
+                if failure.outcome != "APPLIED":
+                    self._leave(node)
+                raise failure
+            self.fail_over(failure, node)
+            if is_over():
+                raise failure
+
+    def stream(
+        self, method: str, requests: Iterator[bytes], has_heartbeats: bool = True
+    ) -> Generator[tuple[Message, int], None, None]:
+        """Yields each response with its size. Fails if the node is silent. The connection ends with the stream."""
+        channel, metadata = self.connect(), self._metadata()
         ended = threading.Event()
         waits_since: float | None = monotonic()
 
         def watch() -> None:
             while not ended.wait(1):
-                if (since := waits_since) is not None and monotonic() - since > SILENCE_SECONDS:
-                    call.cancel()
+                since = waits_since
+                is_late = since is not None and monotonic() - since > SILENCE_SECONDS
+                # If this process was blocked itself, a response may be about to arrive.
+                if is_late and not ended.wait(0.2) and since == waits_since:
+                    channel.close()
 
-        with self._translating():
-            call = channel.stream_stream(f"/holdfast.v1.{method}")(requests, metadata=self._headers())
-            threading.Thread(target=watch, name="holdfast-silence", daemon=True).start()
+        start_thread("silence", watch)
+        with self._watching(channel), closing(channel.stream(f"/holdfast.v1.{method}", requests, metadata)) as stream:
             try:
-                for data in call:
+                for data in stream:
                     waits_since = None
-                    yield self._parse(method, data), len(data)
-                    waits_since = monotonic()
+                    yield self._parse(channel, method, data), len(data)
+                    waits_since = monotonic() if has_heartbeats else None
             finally:
                 ended.set()
-                call.cancel()
+                self._drop(channel)
 
-    def fail_over(self, error: HoldfastError) -> None:
+    def fail_over(self, error: HoldfastError, node: int | None = None) -> None:
         """Chooses the next node, and pauses."""
-        if self._failures % 60 == 0:
+        if self.failures % 60 == 0:
             log.warning("trying again: %s", error.message)
-        self._node = (self._node + 1) % len(self._cluster._addresses)
-        backoff = 0.03 * 2 ** min(self._failures, 5) * random.uniform(0.5, 1)
-        self._failures += 1
+        self._leave(self._node if node is None else node)
+        backoff = 0.03 * 2 ** min(self.failures, 5) * random.uniform(0.5, 1)
+        self.failures += 1
         self.closed.wait(min(max(backoff, error.retry_after or 0), 5))
+        self._end_inherited_greenlet()
 
     def close(self) -> None:
-        self.closed.set()
-        for channel in list(self._channels.values()):
-            channel.close()
+        if not self.is_inherited:
+            self.closed.set()
+            _close_all(self._channels)
 
-    def _headers(self) -> list[tuple[str, str]]:
+    def _leave(self, node: int) -> None:
+        if self._node == node:  # else another thread has moved on already
+            self._node = (node + 1) % len(self._cluster._addresses)
+
+    def _open(self, node: int) -> AnyChannel:
+        cluster = self._cluster
+        if cluster._certificates:
+            with suppress(ValueError):  # the files may be in the middle of a renewal
+                cluster._tls = read_certificates(cluster._certificates)
+        opened = (_proxy.ProxyChannel if _proxy.is_needed() else Channel)(cluster._addresses[node], cluster._tls)
+        channel = self._channels.setdefault(node, opened)
+        if channel is not opened or self.closed.is_set():
+            opened.close()
+        return channel
+
+    def _drop(self, channel: AnyChannel) -> None:
+        for node, known in list(self._channels.items()):
+            if known is channel:
+                self._channels.pop(node, None)
+        channel.close()
+
+    def _metadata(self) -> Metadata:
         try:
             return [("authorization", self._cluster._login())] if self._cluster._login else []
         except Exception as error:
             raise HoldfastError("UNAUTHENTICATED", "NOT_APPLIED", f"cannot get a token: {error!r}", 1) from error
 
-    def _parse(self, method: str, data: bytes) -> Message:
-        self._failures = 0
+    def _parse(self, channel: AnyChannel, method: str, data: bytes) -> Message:
+        self.failures, self._answered[channel] = 0, monotonic()
         self._cluster._last_answered = self._node
         return message_class(method.partition("/")[2] + "Response").FromString(data)
 
+    def _check_open(self, outcome: Outcome) -> None:
+        self._end_inherited_greenlet()
+        if self.closed.is_set():
+            raise closed_error(outcome) from None
+
+    def _end_inherited_greenlet(self) -> None:
+        if self.is_inherited:
+            raise SystemExit  # ends only this background thread, which gevent has kept through the fork
+
     @contextmanager
-    def _translating(self) -> Iterator[None]:
+    def _watching(self, channel: AnyChannel) -> Iterator[None]:
         try:
             yield
-        except (grpc.RpcError, ValueError) as failure:  # a closed channel raises ValueError
-            if self.closed.is_set():
-                raise closed_error("UNKNOWN") from None
-            if isinstance(failure, ValueError):
-                raise
-            error = call_error(failure, self._cluster._addresses[self._node])
-            if error.retry_after is not None and not error.details:
-                self._channels.pop(self._node).close()
-            raise error from None
+        except HoldfastError as error:
+            self._check_open("UNKNOWN")
+            if error.reason == "DEADLINE_EXPIRED" and not error.details:
+                self._answered.pop(channel, None)  # the calls of other threads can still succeed
+            elif error.retry_after is not None and not error.details:
+                self._drop(channel)
+            raise
+
+
+def _close_all(channels: dict[int, AnyChannel]) -> None:
+    for channel in list(channels.values()):
+        channel.close()

@@ -1,16 +1,44 @@
 """Creates, changes and deletes topics: TopicService."""
 
-import threading
-from concurrent.futures import Future
-from contextlib import closing
-from time import monotonic
-from typing import Any, NamedTuple
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, Any, NamedTuple, TypedDict
 
-from ._api import Message, decode, encode
-from ._cluster import Cluster
-from ._errors import HoldfastError, Outcome, with_outcome
-from ._link import Link
-from ._waiting import Monitor, Steps, Wait
+from ._api import Message, decode
+from ._calls import Caller
+from ._checks import Seconds
+from ._errors import HoldfastError
+from ._link import Effect
+from ._waiting import Steps
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+
+class TopicSettings(TypedDict, total=False):
+    """The fields of TopicConfig, for type checkers."""
+
+    partitions: int | None
+    replicas: int | None
+    retain_for: Seconds | None
+    retain_bytes: int | None
+    settled: str | int | None
+    protect_unsettled: bool | None
+    reject_when_full: bool | None
+    dedup_window: Seconds | None
+    compaction: Mapping[str, object] | None
+    publish_bytes_per_second: int | None
+    partitioner: str | int | None
+    max_message_bytes: int | None
+    stamp_append_time: bool | None
+    timestamp_before_max: Seconds | None
+    timestamp_after_max: Seconds | None
+    kafka_settings: Mapping[str, str] | None
+    subjects: str | Sequence[str] | None
+    stream: Mapping[str, object] | None
+    ephemeral: bool | None
+    partitioned: bool | None
+    keep_settled_for: Seconds | None
+    deduplicate: bool | None
 
 
 class Topic(NamedTuple):
@@ -27,10 +55,10 @@ def _topic(topic: Message) -> Topic:
 
 
 class BaseTopics:
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self, cluster: Caller) -> None:
         self._cluster = cluster
 
-    def _create(self, name: str, *, exist_ok: bool = False, **config: object) -> Steps[Topic]:
+    def _create(self, name: str, *, exist_ok: bool = False, **config: "Unpack[TopicSettings]") -> Steps[Topic]:
         """Takes the fields of TopicConfig, such as `partitions=3`. With `exist_ok`, an existing topic is returned."""
         try:
             return _topic((yield from self._call("CreateTopic", name=name, config=config)).topic)
@@ -54,7 +82,7 @@ class BaseTopics:
             token = page.next_page_token
         return topics
 
-    def _update(self, name: str, **config: object) -> Steps[Topic]:
+    def _update(self, name: str, **config: "Unpack[TopicSettings]") -> Steps[Topic]:
         """Changes only the given settings. None stands for the default."""
         response = yield from self._call("UpdateTopic", name=name, config=config, update_mask={"paths": list(config)})
         return _topic(response.topic)
@@ -70,31 +98,5 @@ class BaseTopics:
         yield from self._call("DeleteTopic", name=name, topic_id=topic.id)
 
     def _call(self, method: str, **fields: object) -> Steps[Message]:
-        request, monitor = encode(f"{method}Request", **fields), Monitor()
-        response: Future[Message] = Future()
-
-        def run() -> None:
-            try:
-                response.set_result(self._repeat(link, method, request))
-            except Exception as error:
-                response.set_exception(error)
-            with monitor:
-                monitor.notify_all()
-
-        with closing(Link(self._cluster)) as link:
-            threading.Thread(target=run, name="holdfast-topics", daemon=True).start()
-            yield Wait(monitor, response.done)
-        return response.result()
-
-    def _repeat(self, link: Link, method: str, request: bytes) -> Message:
-        deadline = monotonic() + self._cluster._timeout
-        outcome: Outcome = "NOT_APPLIED"
-        while True:
-            try:
-                return link.call(f"TopicService/{method}", request, deadline - monotonic())
-            except HoldfastError as error:
-                if error.outcome != "NOT_APPLIED" and method not in ("GetTopic", "ListTopics"):
-                    outcome = error.outcome
-                if error.retry_after is None or monotonic() >= deadline:
-                    raise with_outcome(error, outcome) from None
-                link.fail_over(error)
+        effect: Effect = "none" if method in ("GetTopic", "ListTopics") else "repeatable"
+        return self._cluster._call(f"TopicService/{method}", effect, None, **fields)

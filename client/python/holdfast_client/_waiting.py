@@ -1,28 +1,25 @@
 """Lets blocking code and asyncio share all logic.
 
 Background threads make the calls to the cluster. An operation of the application is a generator of `Steps`: it changes
-shared state, and yields a `Wait` where it needs a background thread. `blocking` and `awaitable` turn it into a method.
+shared state, and yields a `Step` where it must wait. `blocking` and `awaitable` turn it into a method.
 """
 
 import asyncio
-import logging
+import inspect
 import threading
-from collections.abc import AsyncIterator, Callable, Coroutine, Generator, Iterator
-from contextlib import suppress
+from collections.abc import Awaitable, Callable, Coroutine, Generator
+from contextlib import AbstractContextManager, closing, nullcontext, suppress
+from dataclasses import dataclass, replace
 from functools import wraps
-from typing import Any, NamedTuple, ParamSpec, TypeVar, cast
+from time import monotonic
+from typing import Any, Generic, ParamSpec, TypeVar, cast
+
+from ._checks import Seconds, duration
+from ._errors import Outcome, timeout_error
+from ._threads import start_thread
 
 P = ParamSpec("P")
 T = TypeVar("T")
-C = TypeVar("C", bound="Closable")
-
-log = logging.getLogger("holdfast_client")
-
-
-def positive(name: str, value: float) -> float:
-    if not value > 0:
-        raise ValueError(f"{name} must be more than 0, not {value!r}")
-    return value
 
 
 class Monitor(threading.Condition):
@@ -41,16 +38,33 @@ class Monitor(threading.Condition):
                 future.get_loop().call_soon_threadsafe(future.set_result, None)
 
 
-class Wait(NamedTuple):
+class Step:
+    """The plain step only lets other tasks run."""
+
+    def in_thread(self) -> None:
+        pass
+
+    async def in_task(self) -> None:
+        await asyncio.sleep(0)
+
+
+LET_OTHER_TASKS_RUN = Step()
+
+Steps = Generator[Step, None, T]
+
+
+@dataclass
+class Wait(Step):
     """Ends when the condition holds, or after the timeout."""
 
     monitor: Monitor
     is_ready: Callable[[], object]
     timeout: float | None = None
+    during: Callable[[], AbstractContextManager[None]] = nullcontext
 
     def in_thread(self) -> None:
-        with self.monitor:
-            self.monitor.wait_for(self.is_ready, self.timeout)
+        with self.during(), self.monitor:
+            self.monitor.wait_for(self.is_ready, self.timeout and min(self.timeout, threading.TIMEOUT_MAX))
 
     async def in_task(self) -> None:
         future = asyncio.get_running_loop().create_future()
@@ -60,16 +74,93 @@ class Wait(NamedTuple):
             else:
                 self.monitor.tasks[future] = self.is_ready
         try:
-            await asyncio.wait([future], timeout=self.timeout)
+            with self.during():
+                await asyncio.wait([future], timeout=self.timeout)
         finally:
             with self.monitor:
                 self.monitor.tasks.pop(future, None)
 
 
-LET_OTHER_TASKS_RUN = Wait(Monitor(), lambda: True)
+@dataclass
+class _Await(Step):
+    pending: Awaitable[object]
+    is_done: bool = False
+    result: object = None
+    failure: Exception | None = None
 
-Steps = Generator[Wait, None, T]
-Items = Generator[Wait | T, None, None]
+    def in_thread(self) -> None:
+        self.is_done, self.failure = True, TypeError("use AsyncClient: a blocking client cannot await this function")
+
+    async def in_task(self) -> None:
+        try:
+            self.result = await self.pending
+        except Exception as failure:
+            self.failure = failure
+        self.is_done = True
+
+
+def call_back(function: Callable[..., object], *arguments: object) -> Steps[object]:
+    """Calls a function of the application, which can be async. After a cancellation, a loop calls it again."""
+    while inspect.isawaitable(result := function(*arguments)):
+        step = _Await(result)
+        yield step
+        if step.failure:
+            raise step.failure
+        if step.is_done:
+            return step.result
+    return result
+
+
+def within(timeout: Seconds | None, steps: Steps[T], outcome: Outcome = "UNKNOWN") -> Steps[T]:
+    """Ends the steps as a cancellation does, and raises DEADLINE_EXPIRED, if they still wait after the timeout."""
+    if timeout is None:
+        return (yield from steps)
+    seconds = duration("timeout", timeout)
+    deadline = monotonic() + seconds
+    with closing(steps):
+        while True:
+            try:
+                step = next(steps)
+            except StopIteration as end:
+                return cast(T, end.value)
+            left = deadline - monotonic()
+            if not isinstance(step, Wait) or (step.timeout is not None and step.timeout < left):
+                yield step
+                continue
+            yield replace(step, timeout=left)
+            with step.monitor:
+                if not step.is_ready() and monotonic() >= deadline - 0.01:
+                    raise timeout_error(f"check the cluster, or allow more time than {seconds:.3g} s", outcome)
+
+
+class Background(Generic[T]):
+    """Runs a function in a thread of its own."""
+
+    _result: T
+
+    def __init__(self, function: Callable[[], T]) -> None:
+        self._monitor, self.is_done = Monitor(), False
+        self._failure: BaseException | None = None
+        start_thread("call", self._run, function)
+
+    def _run(self, function: Callable[[], T]) -> None:
+        try:
+            self._result = function()
+        except BaseException as failure:
+            self._failure = failure
+        with self._monitor:
+            self.is_done = True
+            self._monitor.notify_all()
+
+    def end(self) -> Steps[None]:
+        while not self.is_done:
+            yield Wait(self._monitor, lambda: self.is_done)
+
+    def result(self) -> Steps[T]:
+        yield from self.end()
+        if self._failure:
+            raise self._failure
+        return self._result
 
 
 def blocking(operation: Callable[P, Steps[T]]) -> Callable[P, T]:
@@ -100,66 +191,3 @@ def awaitable(operation: Callable[P, Steps[T]]) -> Callable[P, Coroutine[Any, An
             steps.close()
 
     return method
-
-
-def iterator(operation: Callable[P, Items[T]]) -> Callable[P, Iterator[T]]:
-    @wraps(operation)
-    def method(*args: P.args, **kwargs: P.kwargs) -> Iterator[T]:
-        for item in operation(*args, **kwargs):
-            if isinstance(item, Wait):
-                item.in_thread()
-            else:
-                yield item
-
-    return method
-
-
-def async_iterator(operation: Callable[P, Items[T]]) -> Callable[P, AsyncIterator[T]]:
-    @wraps(operation)
-    async def method(*args: P.args, **kwargs: P.kwargs) -> AsyncIterator[T]:
-        for item in operation(*args, **kwargs):
-            if isinstance(item, Wait):
-                await item.in_task()
-            else:
-                yield item
-
-    return method
-
-
-class Closable:
-    def _ready(self) -> Steps[None]:
-        """Begins a `with` block."""
-        yield from ()
-
-    def _close(self, cause: BaseException | None) -> Steps[None]:
-        """`cause` is the exception that ends a `with` block."""
-        raise NotImplementedError
-
-    def _abort(self) -> None:
-        """Ends the background threads without waiting."""
-
-
-class Blocking(Closable):
-    def __enter__(self: C) -> C:
-        blocking(self._ready)()
-        return self
-
-    def __exit__(self, kind: object, cause: BaseException | None, traceback: object) -> None:
-        blocking(self._close)(cause)
-
-    def close(self) -> None:
-        """Does the same as the end of a `with` block."""
-        blocking(self._close)(None)
-
-
-class Asynchronous(Closable):
-    async def __aenter__(self: C) -> C:
-        await awaitable(self._ready)()
-        return self
-
-    async def __aexit__(self, kind: object, cause: BaseException | None, traceback: object) -> None:
-        await awaitable(self._close)(cause)
-
-    async def close(self) -> None:
-        """Does the same as the end of an `async with` block."""
-        await awaitable(self._close)(None)

@@ -1,12 +1,15 @@
 """Runs the package in the fault scenarios that all clients share.
 
-driver.py produce|read ADDRESSES TOPIC
-driver.py consume|work ADDRESSES TOPIC GROUP
+driver.py produce|read|subscribe|request ADDRESSES TOPIC
+driver.py consume|work|transfer|settle|prepare ADDRESSES TOPIC GROUP
 """
 
 import os
 import sys
 import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
@@ -16,7 +19,21 @@ from holdfast_client import Client, HoldfastError
 
 
 def report(value, result):
-    print(f"failed {value} {result.outcome}" if isinstance(result, HoldfastError) else f"stored {value}", flush=True)
+    line = f"failed {value} {result.outcome}" if isinstance(result, HoldfastError) else f"stored {value}"
+    os.write(1, f"{line}\n".encode())  # in one piece, because threads share the output
+
+
+def lines():
+    return (line.rstrip("\n").split(" ", 1) for line in sys.stdin)
+
+
+def insist(call):
+    while True:
+        try:
+            return call()
+        except HoldfastError as error:
+            print(error, file=sys.stderr)
+            time.sleep(0.2)
 
 
 def show(record):
@@ -33,11 +50,47 @@ def until_end_of_input(receiver):
     return receiver
 
 
+def copy(client, source, target):
+    def handle(inputs, transaction):
+        for record in inputs if isinstance(inputs, list) else [inputs.record]:
+            transaction.send(target, record.value, key=record.key)
+
+    client.transactions(target).process(until_end_of_input(source), handle)
+
+
+def prepare(client, topic, group):
+    def store(key, value):
+        prepared = insist(lambda: client.prepare(topic, group, value, key=key, message_id=value))
+        report(value, prepared)
+        with suppress(HoldfastError):
+            if int(value) % 4 < 2:
+                (prepared.roll_back if int(value) % 2 else prepared.commit)(timeout=5)
+
+    client.checker(group, lambda question: "roll_back" if int(question.value) % 2 else "commit")
+    for key, value in lines():
+        store(key, value)
+
+
+def request(client, subject):
+    def answer(requests):
+        for message in requests:
+            with suppress(HoldfastError):
+                message.reply(message.value, timeout=5)
+
+    def ask(key, value):
+        reply = insist(lambda: client.request(subject, value, key=key))
+        report(reply.value.decode(), reply)
+
+    threading.Thread(target=answer, args=[client.subscribe(subject, group=subject)], daemon=True).start()
+    with ThreadPoolExecutor(32) as threads:
+        for key, value in lines():
+            threads.submit(ask, key, value)
+
+
 def run(client, command, topic, group=None):
     if command == "produce":
         producer = client.producer(topic, delivery_timeout=600)
-        for line in sys.stdin:
-            key, value = line.rstrip("\n").split(" ", 1)
+        for key, value in lines():
             producer.send(value, key=key, on_done=partial(report, value))
     elif command == "read":
         for record in until_end_of_input(client.reader(topic, consistency="any")):
@@ -49,6 +102,17 @@ def run(client, command, topic, group=None):
         for job in until_end_of_input(client.worker(topic, group, create=False, prefetch=50)):
             with job:
                 show(job.record)
+    elif command == "subscribe":
+        for message in until_end_of_input(client.subscribe(topic, start="earliest")):
+            show(message)
+    elif command == "transfer":
+        copy(client, client.consumer(topic, group), group)
+    elif command == "settle":
+        copy(client, client.worker(topic, group, create=False), group)
+    elif command == "prepare":
+        prepare(client, topic, group)
+    elif command == "request":
+        request(client, topic)
     else:
         sys.exit(__doc__)
 

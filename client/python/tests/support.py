@@ -1,7 +1,11 @@
 """The tests use the node that the variables of the command line name. PythonClientIT starts one."""
 
 import os
+import re
 import socket
+import subprocess
+import sys
+import textwrap
 import threading
 import time
 import unittest
@@ -10,7 +14,7 @@ from contextlib import contextmanager, suppress
 
 from holdfast_client import Client, HoldfastError
 
-PATIENCE = 120
+PATIENCE = int(os.environ.get("PATIENCE", "120"))
 ADDRESS = os.environ["HOLDFAST_ADDRESS"]
 
 
@@ -104,6 +108,29 @@ class WithTopic(unittest.TestCase):
     def stored(self, **options):
         with self.client.reader(self.topic, stop_at_end=True, **options) as reader:
             return list(reader)
+
+    def start(self, source, *arguments, **variables):
+        """Runs a program, which has `Client`, `AsyncClient` and TOPIC."""
+        head, _, rest = textwrap.dedent(source).rpartition("# then the imports\n")
+        program = f"{head}from holdfast_client import AsyncClient, Client\nTOPIC = {self.topic!r}\n{rest}"
+        pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
+        command = [sys.executable, "-uc", program, *arguments]
+        process = self.enterContext(subprocess.Popen(command, env={**os.environ, **variables}, **pipes))
+        self.addCleanup(process.kill)
+        return process
+
+    def run_program(self, source, *arguments, **variables):
+        """Returns what it has printed to both outputs."""
+        process = self.start(source, *arguments, **variables)
+        output, errors = process.communicate(timeout=PATIENCE)
+        self.assertEqual(process.returncode, 0, errors)
+        return output, errors
+
+    @contextmanager
+    def warns(self, pattern):
+        with self.assertLogs("holdfast_client", "WARNING") as logs:
+            yield logs
+            until(lambda: re.search(pattern, "\n".join(logs.output)))
 
     @contextmanager
     def fails(self, reason, outcome="NOT_APPLIED"):

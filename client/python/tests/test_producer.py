@@ -104,3 +104,14 @@ class ProducerTest(WithTopic):
             self.assertRaisesRegex(TypeError, "not int", producer.send, 5)
             producer.send("0", on_done=lambda _: producer.flush()).result()
             self.assertEqual(producer.send("1").result().offset, 1)
+
+    def test_continues_in_a_topic_that_was_created_again(self):
+        with self.client.producer(self.topic) as producer:
+            producer.send("0").result()
+            self.client.topics.delete(self.topic)
+            with self.warns("TOPIC_NOT_FOUND"), self.fails("TOPIC_NOT_FOUND"):
+                producer.send("1").result()
+            self.client.topics.create(self.topic)
+            producer.send("2")
+
+        self.assertEqual(numbers(self.stored()), [2])

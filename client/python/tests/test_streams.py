@@ -41,7 +41,7 @@ class ReaderTest(WithTopic):
 
     def test_continues_after_its_inbox_was_full(self):
         self.produce([0])
-        with patch("holdfast_client._streams._INBOX_BYTES_MAX", 1), self.client.reader(self.topic) as reader:
+        with patch("holdfast_client._receiver.INBOX_BYTES_MAX", 1), self.client.reader(self.topic) as reader:
             until(lambda: reader._inbox)
             self.produce([1])
             self.produce([2])

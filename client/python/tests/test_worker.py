@@ -1,6 +1,9 @@
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 from support import PATIENCE, WithTopic, until
+
+from holdfast_client import Reject, Retry
 
 
 def next_job(worker):
@@ -87,3 +90,50 @@ class WorkerTest(WithTopic):
         with self.worker(prefetch=3) as worker, ThreadPoolExecutor(4) as threads:
             list(threads.map(work, [worker] * 4))
         self.assertEqual(sorted(done), list(range(40)))
+
+    def test_runs_a_handler_whose_failures_concern_only_their_own_jobs(self):
+        self.produce(range(4))
+        worker, calls = self.enterContext(self.worker()), []
+
+        def handle(job):
+            calls.append((int(job.record.value), job.failure_count))
+            if len(calls) == 6:
+                worker.stop()
+            if not job.failure_count and job.record.offset:
+                raise [KeyError(), Retry("busy", delay=0), Reject("bad")][job.record.offset - 1]
+
+        with self.warns("KeyError"):
+            worker.run(handle, 3, idle_timeout=PATIENCE)
+
+        self.assertEqual(sorted(calls), [(0, 0), (1, 0), (1, 1), (2, 0), (2, 1), (3, 0)])
+
+    def test_releases_the_job_of_another_thread_after_an_exception(self):
+        self.produce([0])
+        with self.assertRaises(KeyError), self.worker() as worker, ThreadPoolExecutor(1) as threads:
+            threads.submit(next_job, worker).result()
+            raise KeyError
+
+        self.assertEqual(next_job(self.enterContext(self.worker())).failure_count, 0)
+
+    def test_gives_prefetched_jobs_to_an_idle_worker(self):
+        self.produce(range(300))
+        with self.worker(lease=3600) as busy, self.worker() as idle:
+            done = 0
+            for job in busy.jobs(idle_timeout=PATIENCE):
+                job.close()
+                if (done := done + 1) > 20 and busy._inbox:
+                    break
+            for job in idle.jobs(limit=300 - done, idle_timeout=PATIENCE):
+                job.close()
+                done += 1
+
+        self.assertEqual(done, 300)
+
+    def test_begins_no_job_whose_lease_has_ended(self):
+        self.produce(range(2))
+        relay = self.relay()
+        with self.worker(self.connect(relay.address), prefetch=2, lease=0.5) as worker:
+            relay.kill()
+            time.sleep(0.5)
+            self.assertEqual(list(worker.jobs(idle_timeout=0)), [])
+            relay.is_down = False

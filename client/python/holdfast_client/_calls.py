@@ -1,0 +1,56 @@
+"""Single calls of the application. They share one connection, and each waits in a thread of its own."""
+
+import math
+from collections.abc import Callable
+from time import monotonic
+
+from ._api import Message, encode
+from ._checks import Seconds, duration, positive
+from ._cluster import Cluster
+from ._errors import closed_error, raise_item_errors
+from ._link import Effect, Link
+from ._waiting import Background, Steps, within
+
+IDLE_SECONDS = 1  # a call that cannot be repeated tries an older connection first
+_GRACE_SECONDS = 3  # for the attempt that runs at the deadline, whose error says more than a timeout
+
+
+class Caller(Cluster):
+    _shared_link: Link | None = None
+
+    def _seconds(self, timeout: Seconds | None) -> float:
+        return self._timeout if timeout is None else positive("timeout", duration("timeout", timeout))
+
+    def _call(self, method: str, effect: Effect, timeout: Seconds | None = None, /, **fields: object) -> Steps[Message]:
+        return self._call_with(method, encode(f"{method.partition('/')[2]}Request", **fields), effect, timeout)
+
+    def _call_with(
+        self, method: str, request: bytes, effect: Effect, timeout: Seconds | None, has_items: bool = False
+    ) -> Steps[Message]:
+        """With `has_items`, the error of a result counts as that of the call."""
+        if self._is_closed:
+            raise closed_error()
+        if not self._shared_link or self._shared_link.is_inherited:
+            self._shared_link = Link(self)
+        link, idle_max = self._shared_link, IDLE_SECONDS if effect == "once" else math.inf
+
+        def attempt(left: float) -> Message:
+            # The node ends a request at the timeout. Its answer needs a moment more.
+            response = link.call(method, request, left + 0.5, idle_max)
+            raise_item_errors(response.results if has_items else ())
+            return response
+
+        return self._repeat(link, attempt, effect, timeout)
+
+    def _repeat(
+        self, link: Link, attempt: Callable[[float], Message], effect: Effect, timeout: Seconds | None
+    ) -> Steps[Message]:
+        seconds = self._seconds(timeout)
+        deadline = monotonic() + seconds
+        call = Background(
+            lambda: link.repeat(lambda: attempt(deadline - monotonic()), effect, lambda: monotonic() >= deadline)
+        )
+        try:
+            return (yield from within(seconds + _GRACE_SECONDS, call.result()))
+        finally:
+            deadline = -math.inf  # no further attempt after a cancellation

@@ -1,0 +1,61 @@
+"""Turns a generator of steps and items into an iterator. Unlike a generator, it continues after an exception."""
+
+from collections.abc import AsyncIterator, Callable, Generator, Iterator
+from functools import partial, wraps
+from typing import Generic
+
+from ._waiting import P, Step, T
+
+Items = Generator[Step | T, None, None]
+
+
+class _Loop(Generic[T]):
+    def __init__(self, start: Callable[[], Items[T]]) -> None:
+        self._start, self._items = start, start()
+
+    def _advance(self) -> Step | T | None:
+        try:
+            return next(self._items, None)
+        except BaseException:
+            self._items = self._start()
+            raise
+
+
+class _BlockingLoop(_Loop[T], Iterator[T]):
+    def __next__(self) -> T:
+        while (item := self._advance()) is not None:
+            if not isinstance(item, Step):
+                return item
+            item.in_thread()
+        raise StopIteration
+
+    def close(self) -> None:
+        self._items.close()
+
+
+class _AsyncLoop(_Loop[T], AsyncIterator[T]):
+    async def __anext__(self) -> T:
+        while (item := self._advance()) is not None:
+            if not isinstance(item, Step):
+                return item
+            await item.in_task()
+        raise StopAsyncIteration
+
+    async def aclose(self) -> None:
+        self._items.close()
+
+
+def iterator(operation: Callable[P, Items[T]]) -> Callable[P, Iterator[T]]:
+    @wraps(operation)
+    def loop(*args: P.args, **kwargs: P.kwargs) -> Iterator[T]:
+        return _BlockingLoop(partial(operation, *args, **kwargs))
+
+    return loop
+
+
+def async_iterator(operation: Callable[P, Items[T]]) -> Callable[P, AsyncIterator[T]]:
+    @wraps(operation)
+    def async_loop(*args: P.args, **kwargs: P.kwargs) -> AsyncIterator[T]:
+        return _AsyncLoop(partial(operation, *args, **kwargs))
+
+    return async_loop

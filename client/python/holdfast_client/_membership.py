@@ -1,0 +1,164 @@
+"""The side of a consumer that talks to the node: one stream of RecordService.Consume for each membership."""
+
+import math
+from collections.abc import Iterator
+from dataclasses import dataclass
+from time import monotonic
+
+from ._api import Message, encode
+from ._checks import Seconds
+from ._cluster import Cluster
+from ._errors import HoldfastError, item_error
+from ._log import log
+from ._receiver import stream_ended
+from ._records import TopicPartition
+from ._streams import OnDeleted, RecordStream, to_items
+from ._threads import has_greenlets
+
+_FRESH_SECONDS = 5
+
+
+@dataclass
+class Membership:
+    id: str = ""
+    can_rewind: bool = False  # a node of version 0.3 cannot
+    partitions: frozenset[TopicPartition] = frozenset()
+    assignments: int = 0
+    handled_assignments: int = 0
+    wants_rewind: bool = False
+    is_rewinding: bool = False
+    sent_seeks: int = 0
+    fresh_until: float = math.inf  # later, the node may be gone, and another member may have the records
+    is_leaving: bool = False
+    has_ended: bool = False
+
+
+def old_node_error() -> HoldfastError:
+    return HoldfastError("UNIMPLEMENTED", "NOT_APPLIED", "upgrade the nodes to use pause, seek or partition callbacks")
+
+
+class Member(RecordStream):
+    def __init__(
+        self,
+        cluster: Cluster,
+        group: str,
+        settings: dict[str, object],
+        has_callbacks: bool,
+        on_deleted: OnDeleted,
+        timeout: Seconds | None,
+    ) -> None:
+        self._request = encode(
+            "ConsumeRequest", open={"group": group, "assignments": True, "may_block": has_greenlets(), **settings}
+        )
+        self._group, self._has_callbacks = group, has_callbacks
+        self._membership, self._last_member_id = Membership(), ""
+        self._is_all_paused = False
+        self._paused: set[TopicPartition] = set()
+        self._seeks: list[dict[str, object]] = []  # until the node has answered
+        self._seek_failure: HoldfastError | None = None
+        super().__init__(cluster, on_deleted, timeout)
+
+    def _rewind(self) -> None:
+        """Returns all records but those in hand to the node."""
+        with self._monitor:
+            while len(self._inbox) > self._in_hand:
+                self._inbox.pop()
+            self._membership.wants_rewind = True
+            self._monitor.notify_all()
+
+    def _leave(self) -> None:
+        """Ends the stream. Unless the consumer closes, it joins again, and continues at the committed offsets."""
+        with self._monitor:
+            self._membership.is_leaving, self._in_hand = True, 0
+            self._inbox.clear()
+            self._monitor.notify_all()
+
+    def _receive(self) -> None:
+        with self._monitor:
+            membership = self._membership = Membership(is_leaving=self._is_closing)
+        try:
+            for response, size in self._link.stream("RecordService/Consume", self._requests(membership)):
+                self._accept(membership, response, size)
+            if not self._is_closing:
+                raise stream_ended()
+        except HoldfastError as error:
+            if membership.id and not self._link.closed.is_set() and not self._link.is_inherited:
+                message = "the consumer has lost its place in the group %s, so uncommitted records come again: %s"
+                log.warning(message, self._group, error.message)
+            raise
+        finally:
+            with self._monitor:
+                membership.has_ended = True
+                self._inbox.clear()
+                self._in_hand = self._processed = self._deletions_in_hand = self._processed_deletions = 0
+                self._monitor.notify_all()
+
+    def _accept(self, membership: Membership, response: Message, size: int) -> None:
+        items = to_items(response.topic, response, response.ownership_epoch)
+        with self._monitor:
+            if response.member_id:
+                self._last_member_id = membership.id = response.member_id
+                membership.can_rewind = response.HasField("assignment")
+                needs_rewinds = self._has_callbacks or self._is_all_paused or self._paused or self._seeks
+                if needs_rewinds and not membership.can_rewind:
+                    raise old_node_error()
+                membership.wants_rewind &= membership.can_rewind
+            if response.HasField("rewound"):
+                membership.is_rewinding = False
+                del self._seeks[: membership.sent_seeks]
+                if response.rewound.HasField("error"):
+                    self._seek_failure = item_error(response.rewound.error)
+            if response.HasField("assignment"):
+                owned = response.assignment.partitions
+                membership.partitions = frozenset(TopicPartition(one.topic, one.partition) for one in owned)
+                membership.assignments += 1
+                if not self._has_callbacks:
+                    membership.handled_assignments += 1
+                    self._rewind()
+            if membership.can_rewind:
+                membership.fresh_until = monotonic() + _FRESH_SECONDS
+            is_unwanted = membership.wants_rewind or membership.is_rewinding or membership.is_leaving
+            # Only a node that can rewind limits the bytes that it sends ahead.
+            self._put([] if is_unwanted else items, size, waits_for_room=not membership.can_rewind)
+
+    def _requests(self, membership: Membership) -> Iterator[bytes]:
+        """A thread of gRPC runs this. It acknowledges when `acknowledge` wakes it, and else ten times a second."""
+        with self._monitor:
+            opening = {"previous_member_id": self._last_member_id, "paused": self._encode_paused()}
+        yield self._request + encode("ConsumeRequest", open=opening)
+        sent, sent_deletions, is_last = 0, 0, False
+
+        def can_rewind() -> bool:
+            return membership.wants_rewind and membership.can_rewind and not membership.is_rewinding
+
+        while not is_last:
+            with self._monitor:
+                has_news = (self._processed, self._processed_deletions) != (sent, sent_deletions)
+                is_urgent = membership.has_ended or membership.is_leaving or can_rewind()
+                if not is_urgent and (self._inbox or not has_news):
+                    self._monitor.wait(0.1 if self._inbox else None)
+                if membership.has_ended:
+                    return
+                processed, deletions, is_last = self._processed, self._processed_deletions, membership.is_leaving
+                rewind = self._begin_rewind(membership) if can_rewind() and not is_last else None
+            if deletions > sent_deletions:
+                sent_deletions = deletions
+                yield encode("ConsumeRequest", processed_deletions=deletions)
+            if processed > sent:
+                sent = processed
+                yield encode("ConsumeRequest", processed=processed)
+            if rewind:
+                yield encode("ConsumeRequest", rewind=rewind)
+
+    def _begin_rewind(self, membership: Membership) -> dict[str, object]:
+        membership.wants_rewind, membership.is_rewinding, membership.sent_seeks = False, True, len(self._seeks)
+        return {
+            "kept": self._processed + self._in_hand,
+            "kept_deletions": self._processed_deletions + self._deletions_in_hand,
+            "assignments": membership.handled_assignments,
+            "paused": self._encode_paused(),
+            "seeks": list(self._seeks),
+        }
+
+    def _encode_paused(self) -> dict[str, object]:
+        return {"all": self._is_all_paused, "partitions": [one._asdict() for one in self._paused]}
