@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 public final class DeadLetterTopics {
     private static final String SUFFIX = ".dlq";
 
-    private static final int NAME_CHARACTERS_MAX = 249;
     private static final int DIGEST_CHARACTERS = 8;
 
     private DeadLetterTopics() {}
@@ -24,7 +23,7 @@ public final class DeadLetterTopics {
     }
 
     public static boolean hasDigest(String topic, String group) {
-        return whole(topic, group).length() > NAME_CHARACTERS_MAX;
+        return whole(topic, group).length() > TopicNames.CHARACTERS_MAX;
     }
 
     private static String digest(String group) {

@@ -26,7 +26,7 @@ public final class DeclaredNames {
 
     /** Leaves room for the name of the dead-letter topic. */
     private static final int TOPIC_CHARACTERS_MAX =
-            249 - DeadLetterTopics.name("", GROUP).length();
+            TopicNames.CHARACTERS_MAX - DeadLetterTopics.name("", GROUP).length();
 
     /** The limit for the name of a group. */
     private static final int JETSTREAM_CHARACTERS_MAX = 100;

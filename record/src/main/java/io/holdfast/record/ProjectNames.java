@@ -24,7 +24,6 @@ public final class ProjectNames {
     /** Leaves room for a generation, and for the name of a dead-letter topic. */
     private static final int TOPIC_CHARACTERS_MAX = 132;
 
-    private static final Pattern OWN_NAME = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,5}");
 
     private ProjectNames() {}
@@ -81,7 +80,7 @@ public final class ProjectNames {
 
     /** Whether a topic can have this name. */
     public static boolean isOwnName(String name) {
-        return OWN_NAME.matcher(name).matches();
+        return TopicNames.isWellFormed(name);
     }
 
     /** What the names of a project begin with. */

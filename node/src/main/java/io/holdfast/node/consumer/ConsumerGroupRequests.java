@@ -3,9 +3,9 @@ package io.holdfast.node.consumer;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupConfigs;
-import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.Bounds;
 import io.holdfast.node.request.GroupNames;
+import io.holdfast.record.TopicNames;
 import io.holdfast.v1.CommitOffsetsRequest;
 import io.holdfast.v1.ConsumerGroupConfig;
 import io.holdfast.v1.HeartbeatRequest;
@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 /** Validates requests about consumer groups, and fills in defaults. */
 final class ConsumerGroupRequests {
 
-    private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]{0," + TopicPlan.NAME_CHARACTERS_MAX + "}\\*?");
+    private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]{0," + TopicNames.CHARACTERS_MAX + "}\\*?");
 
     private static final int TOPICS_MAX = 100;
     private static final int PARTITIONS_MAX = 100_000;

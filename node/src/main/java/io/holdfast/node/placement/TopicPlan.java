@@ -13,6 +13,7 @@ import io.holdfast.internal.v1.ParentPartition;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.record.TopicNames;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.NodeState;
 import io.holdfast.v1.PartitionKeys;
@@ -24,16 +25,12 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
-import java.util.regex.Pattern;
 
 /** Validates requests for topics, and converts them to metadata commands. */
 public final class TopicPlan {
-    public static final int NAME_CHARACTERS_MAX = 249;
-
     /** Stands for the queue group of a restored dead-letter topic. */
     private static final long RESTORED_GROUP = Long.MAX_VALUE;
 
-    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1," + NAME_CHARACTERS_MAX + "}");
     private static final int REPLICAS_DEFAULT = 3;
     private static final List<NodeState> NOT_ACTIVE =
             List.of(NodeState.NODE_STATE_CORDONED, NodeState.NODE_STATE_DRAINING, NodeState.NODE_STATE_REMOVING);
@@ -72,8 +69,8 @@ public final class TopicPlan {
             int partitions,
             int replicas,
             int partitionsMax) {
-        if (!NAME.matcher(name).matches() || name.equals(".") || name.equals("..")) {
-            throw Refusal.invalid("use a topic name with 1 to " + NAME_CHARACTERS_MAX
+        if (!TopicNames.isWellFormed(name) || name.equals(".") || name.equals("..")) {
+            throw Refusal.invalid("use a topic name with 1 to " + TopicNames.CHARACTERS_MAX
                     + " of the characters a-z A-Z 0-9 . _ - : '" + name + "' is invalid");
         }
         if (image.topic(name) != null) {

@@ -5,8 +5,8 @@ import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.filter.GroupFilter;
 import io.holdfast.node.message.QueueSettings;
-import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.Bounds;
+import io.holdfast.record.TopicNames;
 import io.holdfast.v1.DeadLetterExchange;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueOverflow;
@@ -45,9 +45,8 @@ final class BacklogConfigs {
             config.clearDeadLetterTopic();
         } else if (config.getDiscardDead()) {
             throw Refusal.invalid("remove discard_dead or dead_letter_topic: they exclude each other");
-        } else if (config.getDeadLetterTopic().length() > TopicPlan.NAME_CHARACTERS_MAX) {
-            throw Refusal.invalid(
-                    "shorten dead_letter_topic to at most " + TopicPlan.NAME_CHARACTERS_MAX + " characters");
+        } else if (config.getDeadLetterTopic().length() > TopicNames.CHARACTERS_MAX) {
+            throw Refusal.invalid("shorten dead_letter_topic to at most " + TopicNames.CHARACTERS_MAX + " characters");
         }
     }
 

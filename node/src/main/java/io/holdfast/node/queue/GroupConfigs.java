@@ -7,10 +7,10 @@ import io.holdfast.consensus.filter.HeaderFilter;
 import io.holdfast.consensus.queue.QueuePolicy;
 import io.holdfast.node.admin.StreamSettings;
 import io.holdfast.node.admin.TopicSettings;
-import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.Bounds;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.record.DeadLetterTopics;
+import io.holdfast.record.TopicNames;
 import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueOrder;
 import io.holdfast.v1.QueuePriority;
@@ -46,10 +46,10 @@ public final class GroupConfigs {
             throw Refusal.invalid(
                     "use a group name with 1 to 100 of the characters a-z A-Z 0-9 . _ - : '" + name + "' is invalid");
         }
-        if (deadLetterTopic(topic, name).length() > TopicPlan.NAME_CHARACTERS_MAX) {
+        if (deadLetterTopic(topic, name).length() > TopicNames.CHARACTERS_MAX) {
             throw Refusal.invalid(
                     "use a topic with a shorter name: the dead-letter topic " + deadLetterTopic(topic, name)
-                            + " would have more than " + TopicPlan.NAME_CHARACTERS_MAX + " characters");
+                            + " would have more than " + TopicNames.CHARACTERS_MAX + " characters");
         }
     }
 

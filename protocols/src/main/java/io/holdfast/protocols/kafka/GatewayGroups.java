@@ -10,10 +10,10 @@ import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.NodeView;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.GroupNames;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.TopicNames;
 import io.holdfast.v1.ConsumerGroup;
 import io.holdfast.v1.DescribeConsumerGroupResponse;
 import io.holdfast.v1.HeartbeatRequest;
@@ -181,9 +181,9 @@ public final class GatewayGroups {
         if (topics.size() > TOPICS_MAX) {
             throw Refusal.invalid("subscribe to at most " + TOPICS_MAX + " topics");
         }
-        if (named.stream().anyMatch(topic -> topic.length() > TopicPlan.NAME_CHARACTERS_MAX)) {
+        if (named.stream().anyMatch(topic -> topic.length() > TopicNames.CHARACTERS_MAX)) {
             throw Refusal.invalid(
-                    "subscribe to topics by names of at most " + TopicPlan.NAME_CHARACTERS_MAX + " characters");
+                    "subscribe to topics by names of at most " + TopicNames.CHARACTERS_MAX + " characters");
         }
         return List.copyOf(topics);
     }

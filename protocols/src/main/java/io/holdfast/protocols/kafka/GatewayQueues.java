@@ -11,13 +11,13 @@ import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
-import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.queue.GroupConfigs;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.record.TopicNames;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.CreateQueueGroupRequest;
 import io.holdfast.v1.CreateQueueGroupResponse;
@@ -103,7 +103,7 @@ public final class GatewayQueues {
         if (member.length() > NAME_CHARACTERS_MAX
                 || group.length() > NAME_CHARACTERS_MAX
                 || topics.size() > TOPICS_MAX
-                || topics.stream().anyMatch(topic -> topic.length() > TopicPlan.NAME_CHARACTERS_MAX)) {
+                || topics.stream().anyMatch(topic -> topic.length() > TopicNames.CHARACTERS_MAX)) {
             throw Refusal.invalid("use shorter names, and at most " + TOPICS_MAX + " topics");
         }
         topics.forEach(topic -> GroupConfigs.checkName(topic, group));
