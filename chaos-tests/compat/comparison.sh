@@ -113,7 +113,7 @@ compare_histories() {
   while kill -0 "$program" 2> /dev/null; do
     if [ -e "$work/restart" ]; then
       restart_server
-      processes="${processes% "$program"} $program"
+      processes="$server_processes $program"
       rm "$work/restart"
     fi
     sleep 0.2
