@@ -174,12 +174,7 @@ class PulsarIT {
     void shouldCloseTheConsumersOfAllNodesAtASeek() throws Exception {
         try (PulsarSocket seeking = new PulsarSocket(cluster.pulsarAddress(1), PATIENCE);
                 PulsarSocket other = new PulsarSocket(cluster.pulsarAddress(2), PATIENCE)) {
-            PulsarCommand seek = PulsarCommand.of(Type.SEEK);
-            seek.command()
-                    .setSeek()
-                    .setRequestId(1)
-                    .setConsumerId(seeking.subscribe("sought", "s"))
-                    .setMessagePublishTime(0);
+            PulsarCommand seek = seek(seeking.subscribe("sought", "s"), 0);
             send("sought", "a", "b");
             other.finish(other.ask(PulsarCommand.flow(other.subscribe("sought", "s"), 1)));
             assertThat(other.next().body()).isEqualTo("b");
@@ -239,12 +234,7 @@ class PulsarIT {
     void shouldKeepASeekingConsumerUntilTheAnswerAndCallItBackToTheSameNode() throws Exception {
         send("called", "a");
         try (PulsarSocket socket = new PulsarSocket(cluster.pulsarAddress(2), PATIENCE)) {
-            PulsarCommand seek = PulsarCommand.of(Type.SEEK);
-            seek.command()
-                    .setSeek()
-                    .setRequestId(1)
-                    .setConsumerId(socket.subscribe("called", "s"))
-                    .setMessagePublishTime(1);
+            PulsarCommand seek = seek(socket.subscribe("called", "s"), 1);
 
             PulsarCommand notice = socket.ask(seek).expect(Type.CLOSE_CONSUMER);
 
@@ -290,5 +280,11 @@ class PulsarIT {
 
     private static Message<String> next(Consumer<String> consumer) throws PulsarClientException {
         return Objects.requireNonNull(consumer.receive((int) PATIENCE.toMillis(), MILLISECONDS), "no message");
+    }
+
+    private static PulsarCommand seek(long consumer, long publishTimeMs) {
+        PulsarCommand seek = PulsarCommand.of(Type.SEEK);
+        seek.command().setSeek().setRequestId(1).setConsumerId(consumer).setMessagePublishTime(publishTimeMs);
+        return seek;
     }
 }
