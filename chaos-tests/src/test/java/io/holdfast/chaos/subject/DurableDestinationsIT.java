@@ -44,6 +44,7 @@ import io.netty.handler.codec.mqtt.MqttQoS;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -241,6 +242,39 @@ class DurableDestinationsIT {
             assertThat(producer.send(delayed.apply(limitMs)).join().offset()).isZero();
         }
         channel.exchangeDelete("years");
+    }
+
+    @Test
+    void shouldCutALongDelayWithTheLegacySetting() throws Exception {
+        try (EmbeddedCluster legacy =
+                        EmbeddedCluster.startWith(1, List.of(RunningCluster.AMQP, "legacy.cut-delays=true"));
+                HoldfastClient own = legacy.connect()) {
+            await("feature level 4", PATIENCE, () -> own.cluster().describe().featureLevel() >= 4);
+            own.topics()
+                    .create(
+                            "home",
+                            TopicConfig.builder().subjects(List.of("home")).build());
+            Channel declaring = amqp.connect(legacy.amqpAddress(1)).createChannel();
+            declaring.queueDeclare("bound", true, false, false, null);
+            declaring.exchangeDeclare("years", "x-delayed-message", true, false, Map.of("x-delayed-type", "fanout"));
+            declaring.exchangeBind("years", SUBJECTS, "#");
+            declaring.queueBind("bound", "years", "");
+            String delayMs = Long.toString(Duration.ofDays(1000).toMillis());
+            List<RecordHeader> headers = List.of(new RecordHeader("x-delay", delayMs.getBytes(UTF_8)));
+
+            own.newProducer()
+                    .send(new ProducerRecord("home", null, null, null, headers, 0))
+                    .join();
+
+            await(
+                    "the copy",
+                    PATIENCE,
+                    () -> own.schedules().list("bound", "", 2).totalRecords() == 1);
+            Instant limit = Instant.now().plus(Duration.ofDays(365));
+            assertThat(own.schedules().list("bound", "", 2).records())
+                    .allSatisfy(copy -> assertThat(copy.deliverAt()).isBetween(limit.minus(Duration.ofDays(1)), limit));
+            legacy.passed();
+        }
     }
 
     @Test
