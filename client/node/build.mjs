@@ -1,9 +1,10 @@
 // Writes the schema and the types of the API to src/generated, and compiles src to dist.
 import { execFileSync, execSync } from 'node:child_process';
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename } from 'node:path';
 
 const folders = ['../../proto/src/main/protobuf', 'node_modules/protobufjs'];
-const files = ['record', 'queue', 'topic'].map((name) => `holdfast/v1/${name}.proto`);
+const files = ['log', 'queue', 'record', 'schedule', 'schema', 'subject', 'topic', 'transaction'].map((name) => `holdfast/v1/${name}.proto`);
 
 // When an application installs this folder, npm runs this script without installing its tools.
 if (!existsSync('node_modules/typescript')) {
@@ -24,3 +25,11 @@ const schema = JSON.stringify(root.loadSync(files));
 writeFileSync('src/generated/schema.ts', `export const SCHEMA: string = ${JSON.stringify(schema)};\n`);
 
 run('typescript/bin/tsc');
+
+// Only bundlers use the condition `module`. In a bundle that is an ES module, grpc-js would find no `require` for the modules of Node.js.
+writeFileSync('dist/require.mjs', `import { createRequire } from 'node:module';
+if (import.meta.url) globalThis.require ??= createRequire(import.meta.url);
+`);
+for (const entry of Object.values(JSON.parse(readFileSync('package.json', 'utf8')).exports)) {
+  writeFileSync(entry.module, `import './require.mjs';\nexport * from './${basename(entry.default)}';\n`);
+}

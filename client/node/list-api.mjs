@@ -111,7 +111,9 @@ function findDefaults(node) {
   ts.forEachChild(node, findDefaults);
 }
 
-const index = /** @type {ts.SourceFile} */ (program.getSourceFile(config.fileNames[0]));
-checker.getExportsOfModule(/** @type {ts.Symbol} */ (checker.getSymbolAtLocation(index))).forEach(listExport);
+for (const file of config.fileNames) {
+  const entry = /** @type {ts.SourceFile} */ (program.getSourceFile(file));
+  checker.getExportsOfModule(/** @type {ts.Symbol} */ (checker.getSymbolAtLocation(entry))).forEach(listExport);
+}
 program.getSourceFiles().filter(isOwn).forEach(findDefaults);
 console.log([...lines].sort().join('\n'));

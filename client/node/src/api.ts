@@ -1,11 +1,18 @@
 // The calls of the gRPC API, with their types and codecs.
-import { Enum, type INamespace, Root, Type } from 'protobufjs';
+import { Enum, type Field, type INamespace, Root, Type } from 'protobufjs';
 import type { Duration__Output as Duration } from './generated/google/protobuf/Duration';
-import type { QueueServiceDefinition } from './generated/holdfast/v1/QueueService';
 import type { Record as ApiRecord } from './generated/holdfast/v1/Record';
+import type { ConsumerGroupServiceDefinition } from './generated/holdfast/v1/ConsumerGroupService';
+import type { LogServiceDefinition } from './generated/holdfast/v1/LogService';
+import type { QueueServiceDefinition } from './generated/holdfast/v1/QueueService';
 import type { RecordServiceDefinition } from './generated/holdfast/v1/RecordService';
+import type { ScheduleServiceDefinition } from './generated/holdfast/v1/ScheduleService';
+import type { SchemaServiceDefinition } from './generated/holdfast/v1/SchemaService';
+import type { SubjectServiceDefinition } from './generated/holdfast/v1/SubjectService';
 import type { TopicServiceDefinition } from './generated/holdfast/v1/TopicService';
+import type { TransactionServiceDefinition } from './generated/holdfast/v1/TransactionService';
 import { SCHEMA } from './generated/schema';
+import { check, checkInteger, checkNames, fromText } from './checks';
 
 export interface Method<Request, Response> {
   path: string;
@@ -19,8 +26,11 @@ const root = Root.fromJSON(JSON.parse(SCHEMA) as INamespace).resolveAll();
 /** The conversions for which build.mjs generates the types. */
 export const CONVERSIONS = { longs: Number, enums: String, defaults: true };
 
-// Stored records stay as they are decoded, which saves a copy of each. Their 64-bit fields are then a Long: see toNumber.
-root.lookupType('holdfast.v1.StoredRecord').setup().toObject = (message) => message;
+// Records stay as they are decoded, which saves a copy of each. Their 64-bit fields are then a Long: see toNumber.
+// So does a TransactionRef, whose producer id is too large for a number.
+for (const name of ['Record', 'StoredRecord', 'SubjectMessage', 'TransactionRef']) {
+  root.lookupType(`holdfast.v1.${name}`).setup().toObject = (message) => message;
+}
 
 export const toNumber = (value: number | { toNumber(): number }): number => (typeof value === 'number' ? value : value.toNumber());
 
@@ -36,54 +46,52 @@ function service(name: string): unknown {
   }));
 }
 
-export const RecordService = service('holdfast.v1.RecordService') as RecordServiceDefinition;
+export const ConsumerGroupService = service('holdfast.v1.ConsumerGroupService') as ConsumerGroupServiceDefinition;
+export const LogService = service('holdfast.v1.LogService') as LogServiceDefinition;
 export const QueueService = service('holdfast.v1.QueueService') as QueueServiceDefinition;
+export const RecordService = service('holdfast.v1.RecordService') as RecordServiceDefinition;
+export const ScheduleService = service('holdfast.v1.ScheduleService') as ScheduleServiceDefinition;
+export const SchemaService = service('holdfast.v1.SchemaService') as SchemaServiceDefinition;
+export const SubjectService = service('holdfast.v1.SubjectService') as SubjectServiceDefinition;
 export const TopicService = service('holdfast.v1.TopicService') as TopicServiceDefinition;
+export const TransactionService = service('holdfast.v1.TransactionService') as TransactionServiceDefinition;
 
-const ProduceRequest = root.lookupType('holdfast.v1.ProduceRequest');
+/** Encodes a request with only one record. Protobuf merges messages that follow each other. */
+export function recordEncoder(requestType: string): (record: ApiRecord) => Uint8Array {
+  const type = root.lookupType(`holdfast.v1.${requestType}`);
+  return (record) => type.encode({ records: [record] }).finish();
+}
 
-/** A request with only this record. Protobuf merges messages that follow each other. */
-export const encodeRecord = (record: ApiRecord): Uint8Array => ProduceRequest.encode({ records: [record] }).finish();
+/** The same call, with records from `recordEncoder` after each request. */
+export function withRecords<Request, Response>(method: Method<Request, Response>, records: Uint8Array[]): Method<Request, Response> {
+  return { ...method, requestSerialize: (request) => Buffer.concat([method.requestSerialize(request), ...records]) };
+}
 
 /** Refuses what the codec would drop or change silently, such as a misspelled setting. */
 export function checkMessage(typeName: string, message: unknown): void {
   const type = root.lookupType(typeName);
-  const names = Object.keys(type.fields);
-  if (typeof message !== 'object' || !message) throw new TypeError(`a ${type.name} is an object with ${names.join(', ')}`);
-  checkNames(message, names);
+  checkNames(message, Object.keys(type.fields));
   for (const [name, value] of Object.entries(message)) {
-    const { resolvedType, type: scalar } = type.fields[name];
+    const field = type.fields[name];
     if (value == null) continue;
-    if (resolvedType instanceof Type) checkMessage(resolvedType.fullName, value);
-    else if (resolvedType instanceof Enum) checkNames({ [resolvedType.valuesById[Number(value)] ?? value]: 0 }, Object.keys(resolvedType.values));
-    else if (scalar.includes('int')) checkInteger(name, Number(value), 0, scalar.endsWith('64') ? Number.MAX_SAFE_INTEGER : undefined);
-    else if (scalar === 'bool' && typeof value !== 'boolean') throw new TypeError(`${name} must be true or false`);
+    if (field.repeated && !Array.isArray(value)) throw new TypeError(`${name} must be an array`);
+    if (field.map) check(name, value, 'object');
+    else for (const item of field.repeated ? value as unknown[] : [value]) checkField(field, item);
   }
 }
 
-export function checkNames(object: object, names: readonly string[]): void {
-  for (const name in object) {
-    if (!names.includes(name)) throw new TypeError(`'${name}' is not one of ${names.join(', ')}`);
-  }
-}
-
-export function checkStrings(values: Record<string, unknown>): void {
-  for (const [name, value] of Object.entries(values)) {
-    if (typeof value !== 'string') throw new TypeError(`${name} must be a string`);
-  }
-}
-
-export function checkInteger(name: string, value: number, min: number, max = 2 ** 31 - 1): number {
-  if (Number.isInteger(value) && value >= min && value <= max) return value;
-  throw new RangeError(`${name} must be an integer from ${min} to ${max}, not ${value}`);
+function checkField({ name, resolvedType, type }: Field, value: unknown): void {
+  if (resolvedType instanceof Type) checkMessage(resolvedType.fullName, value);
+  else if (resolvedType instanceof Enum) checkNames({ [resolvedType.valuesById[Number(value)] ?? value]: 0 }, Object.keys(resolvedType.values));
+  else if (type.includes('int')) checkInteger(name, fromText(value), 0, type.endsWith('64') ? Number.MAX_SAFE_INTEGER : undefined);
+  else if (type === 'bool' || type === 'string') check(name, value, type === 'bool' ? 'boolean' : type);
 }
 
 /** For durations and timestamps. */
-export function fromMillis(time: number | Date | undefined): Duration | undefined {
+export function fromMillis(time: number | undefined): Duration | undefined {
   if (time === undefined) return undefined;
-  if (!(Math.abs(+time) <= Number.MAX_SAFE_INTEGER)) throw new RangeError(`'${String(time)}' is not a valid time`);
-  const seconds = Math.floor(+time / 1000);
-  return { seconds, nanos: Math.floor(+time - seconds * 1000) * 1e6 };
+  const seconds = Math.floor(time / 1000);
+  return { seconds, nanos: Math.floor(time - seconds * 1000) * 1e6 };
 }
 
 export const toMillis = (time: Duration | null): number => (time ? toNumber(time.seconds) * 1000 + Math.floor(time.nanos / 1e6) : 0);

@@ -1,72 +1,134 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Client, Metadata } from '@grpc/grpc-js';
-import { checkInteger, type Method } from './api';
+import { type Client, Metadata, status } from '@grpc/grpc-js';
+import type { Method } from './api';
+import { checkInteger, checkOptions } from './checks';
+import { after, now } from './clock';
 import { Connection } from './connection';
-import { fromStatus, HoldfastError, unavailable, withOutcome } from './errors';
+import { closed, fromStatus, HoldfastError, messageOf, unavailable, withOutcome } from './errors';
+import type { Hooks } from './records';
 import { type ClientOptions, findSettings, type Settings } from './settings';
 import { SILENCE_MAX_MS, Stream } from './stream';
+import { wait, WAIT_KINDS, type WaitOptions } from './waiting';
 
-interface Patience {
-  /** On the clock of `performance.now()`. */
+export interface Patience {
+  /** On the clock of `now()`. */
   deadline?: number;
   attemptMs?: number;
   /** Ends the retries, but not an attempt in progress. */
   signal?: AbortSignal;
+  /** The call is repeated only if it has surely had no effect. */
+  atMostOnce?: boolean;
+  /** The reasons whose outcome also covers the earlier attempts. */
+  finalReasons?: readonly string[];
+}
+
+interface CallOptions<Response> extends Patience {
+  /** Throws the failure of an item, which then counts as that of the attempt. */
+  check?: (response: Response) => void;
+}
+
+interface StreamOptions {
+  signal: AbortSignal;
+  /** For the first response. */
+  deadline?: number;
+  /** The node can end the stream without a failure. */
+  canEnd?: boolean;
+  /** Between later responses. */
+  silenceMaxMs?: number;
+  /** Runs after each failure of a stream that has worked, and delays the next one. */
+  onFailure?: (failure: HoldfastError) => Promise<void> | void;
 }
 
 export const RETRY_DELAY_MS = 100;
-const RETRY_DELAY_MAX_MS = 1_000;
+export const RETRY_DELAY_MAX_MS = 1_000;
+/** For the answer of a node that has got the same timeout as the caller. */
+export const GRACE_MS = 250;
+const OUTAGE_MIN_MS = 3_000;
+const WARNING_INTERVAL_MS = 30_000;
+const CONNECTIONS_USUAL_MAX = 100;
+
+let hasWarnedOfConnections = false;
 
 /** Sends all calls to one node, and moves to the next node when a call fails. */
 export class Cluster {
-  /** What the client must close: producers with records, and running readers, consumers and workers. */
-  readonly active = new Set<{ close(): Promise<void> }>();
+  /** What the client must close: the running receivers, and then the buffers with records. */
+  readonly receivers = new Set<{ close(): Promise<void> }>();
+  readonly buffers = new Set<{ flush(): Promise<void> }>();
   readonly timeoutMs: number;
+  readonly hooks: Hooks;
   readonly #settings: Settings;
   readonly #connections: Connection[];
   #current: number;
+  #outageWarnedAt = -Infinity;
   #isClosed = false;
 
   constructor(private readonly options: ClientOptions) {
     this.#settings = findSettings(options);
     this.timeoutMs = checkInteger('requestTimeoutMs', options.requestTimeoutMs ?? 30_000, 1);
+    this.hooks = options.hooks ?? {};
     this.#connections = this.#settings.addresses.map((address) => new Connection(address, this.#settings.certificates));
     this.#current = Math.floor(Math.random() * this.#connections.length);
   }
 
+  /** Gives the calls of `work` the timeout of the program, or else the request timeout. */
+  async within<T>(what: string, options: WaitOptions, work: (patience: Patience & { deadline: number }) => Promise<T>): Promise<T> {
+    checkOptions(options, WAIT_KINDS);
+    const { timeoutMs = this.timeoutMs, signal } = options;
+    return wait(what, { timeoutMs, signal }, (checkedMs = this.timeoutMs) => work({ deadline: now() + checkedMs, signal }), GRACE_MS);
+  }
+
   /** Calls `request` for each attempt that has a connection. */
-  call<Request, Response>(method: Method<Request, Response>, request: () => NoInfer<Request>, patience: Patience = {}): Promise<Response> {
-    return this.#retry(patience, (channel, metadata, timeoutMs) => new Promise((resolve, reject) => {
+  call<Request, Response>(method: Method<Request, Response>, request: () => NoInfer<Request>, options: CallOptions<NoInfer<Response>> = {}):
+  Promise<Response> {
+    return this.#retry(options, async (connection, channel, metadata, timeoutMs) => {
       // Inside grpc-js, a mistake in the request would look like a broken connection.
       const bytes = method.requestSerialize(request());
-      channel.makeUnaryRequest(method.path, () => bytes, method.responseDeserialize, bytes, metadata, { deadline: Date.now() + timeoutMs },
-        (error, response) => (error ? reject(fromStatus(error)) : resolve(response!)));
-    }));
+      const end = now() + timeoutMs;
+      // A deadline of grpc-js would also count the time in which the event loop is blocked.
+      metadata.set('grpc-timeout', `${Math.min(Math.ceil(timeoutMs), 99_999_999)}m`);
+      const response = await new Promise<Response>((resolve, reject) => {
+        const expired = () => new HoldfastError('DEADLINE_EXPIRED', `no answer within ${Math.round(timeoutMs)} ms`, 'UNKNOWN', 0);
+        const call = channel.makeUnaryRequest(method.path, () => bytes, method.responseDeserialize, bytes, metadata, (error, answer) => {
+          stopTimer();
+          unwatch();
+          if (error) return reject(error.code === status.CANCELLED && now() >= end ? expired() : fromStatus(error));
+          connection.heard();
+          resolve(answer!);
+        });
+        const stopTimer = after(timeoutMs, () => call.cancel());
+        const unwatch = connection.watch((failure) => {
+          reject(withOutcome(failure, 'UNKNOWN'));
+          call.cancel();
+        });
+      });
+      options.check?.(response);
+      return response;
+    });
   }
 
   /** The responses of a stream. Once it has worked, it is opened again for as long as it takes. The caller ends the last stream. */
-  async *stream<Request, Response>(method: Method<Request, Response>, first: () => NoInfer<Request>, signal: AbortSignal, canEnd = false):
-  AsyncGenerator<[Response, Stream<Request, Response>]> {
-    const open = async (channel: Client, metadata: Metadata) => {
-      const node = this.#current;
-      const call = channel.makeBidiStreamRequest(method.path, method.requestSerialize, method.responseDeserialize, metadata);
-      const stream = new Stream(call);
+  async *stream<Request, Response>(method: Method<Request, Response>, first: () => NoInfer<Request>, options: StreamOptions):
+  AsyncGenerator<[Response, Stream<Request, Response>], void> {
+    const { signal, canEnd, silenceMaxMs, onFailure } = options;
+    const open = async (connection: Connection, channel: Client, metadata: Metadata) => {
+      const stream = new Stream(channel.makeBidiStreamRequest(method.path, method.requestSerialize, method.responseDeserialize, metadata), connection);
       stream.write(first());
-      if (!method.requestStream) call.end();
+      if (!method.requestStream) stream.end();
       const opening = await stream.read(signal);
       if (!opening && stream.failure) throw stream.failure;
-      return { node, stream, opening };
+      return { connection, stream, opening };
     };
     try {
-      for (let deadline; !signal.aborted; deadline = Infinity) {
-        const { node, stream, opening } = await this.#retry({ deadline, signal }, open);
+      for (let { deadline } = options; !signal.aborted; deadline = Infinity) {
+        const { connection, stream, opening } = await this.#retry({ deadline, signal }, open);
         if (!opening || signal.aborted) stream.cancel();
-        for (let response = opening; response; response = await stream.read(signal)) yield [response, stream];
+        for (let response = opening; response; response = await stream.read(signal, silenceMaxMs)) yield [response, stream];
         if (signal.aborted || (canEnd && !stream.failure)) return;
         const failure = stream.failure ?? unavailable('the node has ended the stream');
         // A token can expire while the stream is open.
         if (failure.retryAfterMs === undefined && failure.reason !== 'UNAUTHENTICATED') throw failure;
-        this.#leave(node);
+        this.#leave(connection);
+        await onFailure?.(failure);
         await this.#pause(failure, Math.max(failure.retryAfterMs ?? 0, RETRY_DELAY_MS), signal);
       }
     } catch (error) {
@@ -74,24 +136,31 @@ export class Cluster {
     }
   }
 
-  async #retry<T>(patience: Patience, attempt: (channel: Client, metadata: Metadata, timeoutMs: number) => Promise<T>): Promise<T> {
-    const { deadline = performance.now() + this.timeoutMs, attemptMs = SILENCE_MAX_MS, signal } = patience;
+  async #retry<T>(patience: Patience, attempt: (connection: Connection, channel: Client, metadata: Metadata, timeoutMs: number) => Promise<T>):
+  Promise<T> {
+    const start = now();
+    const { deadline = start + this.timeoutMs, attemptMs = SILENCE_MAX_MS, signal, atMostOnce, finalReasons } = patience;
     let mayBeApplied = false;
     for (let failures = 0, renewals = 0; ; failures++) {
-      const node = this.#current;
+      const connection = this.#connections[this.#current];
       try {
-        if (this.#isClosed) throw new HoldfastError('CLOSED', 'the client is closed');
+        this.checkOpen();
         const metadata = await this.#login();
-        return await attempt(await this.#connections[node].open(), metadata, Math.min(attemptMs, deadline - performance.now()));
+        const channel = await connection.open();
+        this.#checkConnectionCount();
+        return await attempt(connection, channel, metadata, Math.max(1, Math.min(attemptMs, deadline - now())));
       } catch (error) {
         if (!(error instanceof HoldfastError)) throw error;
-        const failure = mayBeApplied && error.outcome === 'NOT_APPLIED' ? withOutcome(error, 'UNKNOWN') : error;
+        const isUncertain = mayBeApplied && error.outcome === 'NOT_APPLIED' && !finalReasons?.includes(error.reason);
+        const failure = isUncertain ? withOutcome(error, 'UNKNOWN') : error;
         const mayHaveExpired = error.reason === 'UNAUTHENTICATED' && typeof this.#settings.authorization === 'function';
         if (error.retryAfterMs === undefined && (!mayHaveExpired || renewals++ > 0)) throw failure;
         mayBeApplied ||= error.outcome !== 'NOT_APPLIED';
-        this.#leave(node);
+        if (error.outcome !== 'APPLIED') this.#leave(connection);
+        if (atMostOnce && mayBeApplied) throw failure;
+        this.reportDelay(error, start);
         const backoffMs = Math.min(failures * RETRY_DELAY_MS, RETRY_DELAY_MAX_MS) * (0.5 + Math.random() / 2);
-        const [delayMs, leftMs] = [Math.max(error.retryAfterMs ?? 0, backoffMs), deadline - performance.now()];
+        const [delayMs, leftMs] = [Math.max(error.retryAfterMs ?? 0, backoffMs), deadline - now()];
         if (leftMs > 0) await this.#pause(error, Math.min(delayMs, leftMs), signal);
         if (delayMs >= leftMs || signal?.aborted) throw failure;
       }
@@ -109,8 +178,8 @@ export class Cluster {
     return metadata;
   }
 
-  #leave(node: number): void {
-    if (node === this.#current) this.#current = (node + 1) % this.#connections.length;
+  #leave(connection: Connection): void {
+    if (connection === this.#connections[this.#current]) this.#current = (this.#current + 1) % this.#connections.length;
   }
 
   async #pause(error: HoldfastError, delayMs: number, signal?: AbortSignal): Promise<void> {
@@ -118,6 +187,34 @@ export class Cluster {
     await sleep(delayMs, undefined, { signal }).catch(() => undefined);
   }
 
+  /** Warns if attempts have failed for a while. */
+  reportDelay(failure: HoldfastError | string, start: number): void {
+    if (now() - start < OUTAGE_MIN_MS || now() - this.#outageWarnedAt < WARNING_INTERVAL_MS) return;
+    this.#outageWarnedAt = now();
+    this.warn(`a call has failed for ${Math.round((now() - start) / 1000)} s, and the client is still trying`, failure);
+  }
+
+  #checkConnectionCount(): void {
+    if (hasWarnedOfConnections || Connection.openCount <= CONNECTIONS_USUAL_MAX) return;
+    hasWarnedOfConnections = true;
+    this.warn(`share one client, or close each: this process has ${Connection.openCount} open connections`);
+  }
+
+  /** @param isExiting no later turn of the event loop will come */
+  warn(message: string, cause?: unknown, isExiting = false): void {
+    const warning = new Error(cause === undefined ? message : `${message}: ${messageOf(cause)}`, { cause });
+    warning.name = 'HoldfastWarning';
+    const deliver = this.options.onWarning ?? (() => process.emit('warning', warning));
+    // An exception of the callback must not disturb the caller.
+    if (isExiting) deliver(warning);
+    else queueMicrotask(() => deliver(warning));
+  }
+
+  checkOpen(): void {
+    if (this.#isClosed) throw closed('client');
+  }
+
+  /** Fails all calls. */
   close(): void {
     this.#isClosed = true;
     this.#connections.forEach((connection) => connection.close());

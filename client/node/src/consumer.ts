@@ -1,100 +1,261 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { ConsumeRequest } from './generated/holdfast/v1/ConsumeRequest';
+import type { ConsumeOpen } from './generated/holdfast/v1/ConsumeOpen';
 import type { ConsumeResponse__Output as ConsumeResponse } from './generated/holdfast/v1/ConsumeResponse';
-import { checkInteger, checkNames, fromMillis, RecordService } from './api';
+import { ConsumerGroupService, fromMillis, RecordService } from './api';
+import { check, checkInteger, checkMillis, checkOptions } from './checks';
 import type { Cluster } from './cluster';
+import { checkItems, closed, fromItem, HoldfastError, type WriteOutcome } from './errors';
+import { type Input, INPUTS } from './inputs';
+import { raceable } from './iterator';
+import { Membership } from './membership';
+import { PausedPartitions, type TopicPartition, without } from './partitions';
 import { Receiver } from './receiver';
-import { fromApi, type ReceivedRecord, type ReceiveOptions, reportDeleted, type Start, startAt } from './records';
-import type { Stream } from './stream';
+import { RECEIVE_KINDS, type ReceivedRecord, type ReceiveOptions, reportDeleted, type Start, startAt } from './records';
+import { Condition, onAbort, type WaitOptions } from './waiting';
 
 export interface ConsumerOptions extends ReceiveOptions {
   /** Where the group starts if this consumer creates it. Default: earliest. */
   start?: Start;
   /** Whether to create a missing group. Default: true. */
   create?: boolean;
+  /** If this consumer creates the group: a member whose node has failed keeps its partitions for this long. Default: 10 s. */
+  sessionTimeoutMs?: number;
+  /** If this consumer creates the group: the least time that a member has to give up a partition. Default: 60 s. */
+  rebalanceTimeoutMs?: number;
   /** Most records that the node sends ahead. Default: those of about 2 s. */
   windowRecords?: number;
   /** A member that finishes no record for this long loses its partitions. Default: 5 minutes. */
   processingTimeoutMs?: number;
+  /** Runs before the first record of these partitions. The loop awaits all three callbacks between two records. */
+  onAssigned?: (partitions: TopicPartition[]) => unknown;
+  /** Runs before these partitions move to another member, also at the end. */
+  onRevoked?: (partitions: TopicPartition[]) => unknown;
+  /** Runs after a failure. Another member may have these partitions already. */
+  onLost?: (partitions: TopicPartition[]) => unknown;
+}
+
+export interface PartitionLag extends TopicPartition {
+  /** The records between the committed offset and the end. */
+  lag: number;
+  committed?: number;
+  end: number;
+}
+
+/** The records that the loop is working on. */
+interface Unit {
+  member: Membership;
+  response: ConsumeResponse;
+  last: ReceivedRecord;
+  begunAt: number;
+  /** Of the transactions that have taken them, if any. */
+  outcome?: Promise<WriteOutcome>;
 }
 
 const ACKNOWLEDGE_INTERVAL_MS = 100;
+const PROCESSING_TIMEOUT_MS = 300_000;
+
+const unimplemented = () => new HoldfastError('UNIMPLEMENTED', 'upgrade the cluster: this node has no pause, seek or events for partitions');
 
 /**
  * A member of a consumer group. A record counts as processed when the loop asks for the next one. An iterator cannot tell
  * `break` from an exception, so after both the group delivers the current record again. To end a loop, call `stop()`.
  */
 export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> {
-  #stream?: Stream<ConsumeRequest, ConsumeResponse>;
-  /** Of the records of that stream. */
-  #processed = 0;
+  readonly #open: ConsumeOpen;
+  readonly #paused = new PausedPartitions();
+  readonly #changed = new Condition();
+  #member?: Membership;
+  #unit?: Unit;
+  #isReading = false;
+  #failure?: Error;
   #acknowledgedAt = 0;
   #leaving?: Promise<void>;
 
   constructor(cluster: Cluster, readonly group: string, private readonly topics: string[], private readonly options: ConsumerOptions) {
+    checkOptions(options, {
+      start: 'any', create: 'boolean', sessionTimeoutMs: 'any', rebalanceTimeoutMs: 'any', windowRecords: 'any', processingTimeoutMs: 'any',
+      onAssigned: 'function', onRevoked: 'function', onLost: 'function', ...RECEIVE_KINDS,
+    });
     super(cluster, options.signal);
-    checkNames(options, ['start', 'create', 'windowRecords', 'processingTimeoutMs', 'signal', 'onDeleted']);
+    const { start, create = true, windowRecords = 0 } = options;
+    const timeout = (name: keyof ConsumerOptions) => fromMillis(checkMillis(name, options[name], 1_000));
+    const config = { start: startAt(start), sessionTimeout: timeout('sessionTimeoutMs'), rebalanceTimeout: timeout('rebalanceTimeoutMs') };
+    this.#open = {
+      group, topics, createWith: create ? config : undefined, assignments: true, mayBlock: true,
+      windowRecords: checkInteger('windowRecords', windowRecords, 0), processingTimeout: timeout('processingTimeoutMs'),
+    };
+    onAbort(this.stopped, this.#changed.notify);
+    INPUTS.set(this, (outcome) => this.#takeInput(outcome));
   }
 
   [Symbol.asyncIterator](): AsyncGenerator<ReceivedRecord, void> {
-    return this.#consume((records) => records);
+    return raceable(this.#consume(1, (records) => records[0]), this.stop);
   }
 
   /** Yields several records of one partition at a time. They count as processed together. */
   batches(): AsyncGenerator<ReceivedRecord[], void> {
-    return this.#consume((records) => [records]);
+    return raceable(this.#consume(Infinity, (records) => records), this.stop);
   }
 
-  async *#consume<Unit>(split: (records: ReceivedRecord[]) => Unit[]): AsyncGenerator<Unit, void> {
-    const { start, create = true, windowRecords = 0, processingTimeoutMs } = this.options;
-    const open = {
-      group: this.group, topics: this.topics, previousMemberId: '', createWith: create ? { start: startAt(start) } : undefined,
-      windowRecords: checkInteger('windowRecords', windowRecords, 0), processingTimeout: fromMillis(processingTimeoutMs),
-    };
-    let processedDeletions = 0;
-    this.begin();
+  /** Yields no further record of these partitions, or of any. The consumer keeps them. */
+  pause(partitions?: readonly TopicPartition[]): void {
+    this.#setPaused(true, partitions);
+  }
+
+  resume(partitions?: readonly TopicPartition[]): void {
+    this.#setPaused(false, partitions);
+  }
+
+  /** Moves the group in one partition, or in all. A consumer of one topic needs no `topic`. */
+  async seek(to: Start | number, topic?: string, partition?: number, options: WaitOptions = {}): Promise<void> {
+    topic ??= this.topics.length === 1 && !this.topics[0].endsWith('*') ? this.topics[0] : undefined;
+    check('topic', topic, 'string');
+    const target = { topic, partition: partition === undefined ? undefined : checkInteger('partition', partition, 0), to: startAt(to ?? null) };
+    let isOver = false;
+    await this.cluster.within('seek', options, async () => {
+      if (!this.stopped.aborted) void this.#read();
+      while (!this.#member && !this.#failure && !this.stopped.aborted) await this.#changed.wait();
+      if (this.#failure) throw this.#failure;
+      if (this.stopped.aborted || isOver) throw closed('consumer');
+      if (!this.#member!.canRewind) throw unimplemented();
+      await this.#member!.seek(target);
+    }).finally(() => (isOver = true));
+  }
+
+  /** Of all partitions of the group. */
+  async lag(options: WaitOptions = {}): Promise<PartitionLag[]> {
+    const { partitions } = await this.cluster.within('lag', options, (patience) =>
+      this.cluster.call(ConsumerGroupService.DescribeConsumerGroup, () => ({ name: this.group }), patience));
+    return partitions.map(({ partition, lag, committed, end, error }) => {
+      if (error) throw fromItem(error);
+      return { topic: partition!.topic, partition: partition!.partition, lag, committed, end };
+    });
+  }
+
+  #setPaused(isPaused: boolean, partitions?: readonly TopicPartition[]): void {
+    if (this.#member?.canRewind === false) throw unimplemented();
+    this.#paused.set(isPaused, partitions);
+    this.#member?.rewind();
+  }
+
+  /** Reads ahead of the loop, so that a failure does not wait behind records. */
+  async #read(): Promise<void> {
+    if (this.#isReading) return;
+    this.#isReading = true;
+    const { onAssigned, onRevoked } = this.options;
+    const first = () => ({ open: { ...this.#open, paused: this.#paused.toApi([]) } });
+    this.register();
     try {
-      for await (const [response, stream] of this.cluster.stream(RecordService.Consume, () => ({ open }), this.stopped)) {
-        const { memberId, topic, records, deleted } = response;
-        if (stream !== this.#stream) [this.#stream, this.#processed, processedDeletions, open.previousMemberId] = [stream, 0, 0, memberId];
-        if (deleted) {
-          reportDeleted({ topic, ...deleted }, this.options);
-          stream.write({ processedDeletions: ++processedDeletions });
-        }
-        if (!records.length) continue;
-        const units = split(records.map((record) => fromApi(topic, record)));
-        for (const unit of units) {
-          if (this.stopped.aborted || stream.failure) break;
-          yield unit;
-          this.#processed += records.length / units.length;
-          if (performance.now() - this.#acknowledgedAt > ACKNOWLEDGE_INTERVAL_MS) await this.#acknowledge();
-        }
-        await this.#acknowledge();
+      for await (const [response, stream] of this.cluster.stream(RecordService.Consume, first, { signal: this.stopped, onFailure: this.#lose })) {
+        if (response.memberId) this.#member = new Membership(stream, response, this.#paused);
+        if (!this.#member) continue;
+        if (!this.#member.canRewind && (onAssigned || onRevoked || !this.#paused.isEmpty)) throw unimplemented();
+        this.#open.previousMemberId = this.#member.id;
+        this.#member.receive(response);
+        this.#changed.notify();
       }
-    } finally {
-      await this.close();
-      this.end();
+    } catch (error) {
+      this.#failure = error as Error;
+      this.#member?.end(error as HoldfastError);
+      this.#changed.notify();
     }
   }
 
+  readonly #lose = async (failure: HoldfastError): Promise<void> => {
+    const busyMs = this.#unit ? Math.round(performance.now() - this.#unit.begunAt) : 0;
+    const isSlow = busyMs >= (this.options.processingTimeoutMs ?? PROCESSING_TIMEOUT_MS);
+    const remedy = isSlow ? `raise processingTimeoutMs, because a record has taken ${busyMs} ms: ` : '';
+    this.cluster.warn(`${remedy}a member of group ${this.group} has lost its partitions, so records can come again`, failure);
+    this.#member?.end(failure);
+    this.#changed.notify();
+    // A loop that hangs must not get partitions again.
+    while (this.#member && !this.stopped.aborted) await this.#changed.wait();
+  };
+
+  async *#consume<Item>(sizeMax: number, pick: (records: ReceivedRecord[]) => Item): AsyncGenerator<Item, void> {
+    this.begin();
+    void this.#read();
+    try {
+      while (!this.stopped.aborted) {
+        const member = this.#member;
+        const response = member?.responses[0];
+        if (member?.failure) await this.#forget(member);
+        else if (this.#failure) throw this.#failure;
+        else if (member?.assignment) await this.#reassign(member);
+        else if (!response || member.isSilent) await this.#changed.wait();
+        else if (response.deleted) member.takeDeletion((deleted) => reportDeleted(deleted, this.options));
+        else {
+          const records = member.take(sizeMax);
+          const unit: Unit = this.#unit = { member, response, last: records[records.length - 1], begunAt: performance.now() };
+          yield pick(records);
+          this.#unit = undefined;
+          member.finish(unit.outcome ? await unit.outcome : 'APPLIED');
+          if (member.responses[0] !== response || performance.now() - this.#acknowledgedAt > ACKNOWLEDGE_INTERVAL_MS) await this.#acknowledge();
+        }
+      }
+    } finally {
+      await this.close();
+    }
+  }
+
+  #takeInput(outcome: Promise<WriteOutcome>): Input {
+    const unit = this.#unit;
+    if (!unit) throw new TypeError('a transaction takes the current records of a consumer: run it inside the loop');
+    unit.outcome = outcome;
+    const { member, response: { topic, ownershipEpoch }, last: { partition, offset } } = unit;
+    const offsets = [{ ownership: { partition: { topic, partition }, ownershipEpoch }, offset: offset + 1 }];
+    return {
+      isSpent: () => false,
+      stage: async (transaction, patience) => {
+        const request = () => ({ group: this.group, memberId: member.id, offsets, transaction });
+        checkItems(await this.cluster.call(ConsumerGroupService.CommitOffsets, request, patience));
+      },
+    };
+  }
+
+  async #reassign(member: Membership): Promise<void> {
+    const assigned = member.assignment!;
+    const [revoked, added] = [without(member.owned, assigned), without(assigned, member.owned)];
+    member.assignment = undefined;
+    member.owned = without(member.owned, revoked);
+    await this.#acknowledge();
+    if (revoked.length) await this.options.onRevoked?.(revoked);
+    if (this.stopped.aborted || member.failure) return;
+    member.owned = assigned;
+    if (added.length) await this.options.onAssigned?.(added);
+    member.answerAssignment();
+  }
+
+  async #forget(member: Membership): Promise<void> {
+    const lost = member.owned.splice(0);
+    if (lost.length) await this.options.onLost?.(lost);
+    this.#member = undefined;
+    this.#changed.notify();
+  }
+
   async #acknowledge(): Promise<void> {
-    this.#stream?.write({ processed: this.#processed });
+    this.#member?.acknowledge();
     this.#acknowledgedAt = performance.now();
     // A loop that never waits for I/O would keep the message from being sent.
     await nextTurn();
   }
 
-  /** Commits the processed records and leaves the group. It does not wait for a record that the loop is working on. */
-  close(): Promise<void> {
-    this.stop();
+  protected finish(): Promise<void> {
     return this.#leaving ??= this.#leave();
   }
 
   async #leave(): Promise<void> {
     await this.#acknowledge();
-    await this.#stream?.finish();
-    if (this.#processed && this.#stream?.failure) {
-      process.emitWarning(`group ${this.group} may deliver processed records again: ${this.#stream.failure.message}`, 'HoldfastWarning');
+    const member = this.#member;
+    if (!member) return;
+    try {
+      const owned = member.owned.splice(0);
+      if (owned.length) await this.options[member.stream.failure ? 'onLost' : 'onRevoked']?.(owned);
+    } finally {
+      await member.stream.finish();
+      const { failure } = member.stream;
+      if (member.processed && failure && !member.failure) this.cluster.warn(`group ${this.group} may deliver processed records again`, failure);
+      member.end(closed('consumer'));
     }
   }
 }

@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import { status, type StatusObject } from '@grpc/grpc-js';
 import { parse } from 'protobufjs';
 import type { ItemError__Output as ItemError } from './generated/holdfast/v1/ItemError';
@@ -24,6 +25,16 @@ export class HoldfastError extends Error {
 
 export const unavailable = (message: string): HoldfastError => new HoldfastError('UNAVAILABLE', message, 'NOT_APPLIED', 0);
 
+export const closed = (what: string): HoldfastError => new HoldfastError('CLOSED', `create another ${what}: this one is closed`);
+
+/** Whether a later attempt can succeed. */
+export const isTemporary = (error: unknown): boolean => error instanceof HoldfastError && error.retryAfterMs !== undefined;
+
+export const hasReason = (error: unknown, ...reasons: string[]): error is HoldfastError => error instanceof HoldfastError && reasons.includes(error.reason);
+
+/** A program can throw any value, also one that has no conversion to a string. */
+export const messageOf = (error: unknown): string => (error instanceof Error ? String(error.message) : typeof error === 'string' ? error : inspect(error));
+
 export function withOutcome(error: HoldfastError, outcome: WriteOutcome): HoldfastError {
   return new HoldfastError(error.reason, error.message, outcome, error.retryAfterMs, error.details);
 }
@@ -33,6 +44,11 @@ export function fromItem(item: ItemError): HoldfastError {
   const reason = String(item.reason).replace('ERROR_REASON_', '');
   const outcome = outcomeOf(String(item.outcome).replace('WRITE_OUTCOME_', ''));
   return new HoldfastError(reason, item.message, outcome, item.retryAfter ? toMillis(item.retryAfter) : undefined, item.metadata);
+}
+
+/** For a response whose items fail one by one. */
+export function checkItems({ results }: { results: { error: ItemError | null }[] }): void {
+  for (const { error } of results) if (error) throw fromItem(error);
 }
 
 // The parts of google.rpc that nodes use.

@@ -1,10 +1,11 @@
-import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import type { ProduceResult__Output as ProduceResult } from './generated/holdfast/v1/ProduceResult';
-import { checkInteger, checkNames, encodeRecord, RecordService } from './api';
-import { type Cluster, RETRY_DELAY_MS } from './cluster';
-import { Condition } from './condition';
-import { fromItem, HoldfastError, withOutcome } from './errors';
-import { type ProducerRecord, toApi } from './records';
+import { recordEncoder, RecordService, withRecords } from './api';
+import { AGAIN, type Results, SendBuffer } from './buffer';
+import { checkInteger, checkNames } from './checks';
+import type { Cluster } from './cluster';
+import { closed, fromItem, hasReason, HoldfastError, withOutcome } from './errors';
+import { encodeWith, type ProducerRecord, toApi } from './records';
+import { wait, type WaitOptions } from './waiting';
 
 export interface ProducerOptions {
   /** How long the producer tries to store a record. Default: 2 minutes. */
@@ -15,29 +16,13 @@ export interface ProducerOptions {
 
 export type SendResult = Omit<ProduceResult, 'error' | 'sendAgain'>;
 
-interface Pending {
-  encoded: Uint8Array;
-  bytes: number;
-  number: number;
-  deadline: number;
-  resolve(result: SendResult): void;
-  reject(error: unknown): void;
-}
+const encoder = recordEncoder('ProduceRequest');
 
-/** For the objects of each record and header. It also keeps their number in a request below the limit of the API. */
-const OVERHEAD_BYTES = 256;
-const REQUEST_BYTES = 1 << 20;
-
-/** Stores each record once, and the records of a key in order. Records that arrive during a request form the next one. */
+/** Stores each record once, and the records of a key in order. */
 export class Producer implements AsyncDisposable {
   readonly #deliveryTimeoutMs: number;
-  readonly #bufferBytes: number;
-  /** The records without a result, oldest first. */
-  readonly #buffer: Pending[] = [];
-  readonly #changed = new Condition();
+  readonly #buffer: SendBuffer<SendResult>;
   #lastReady = Promise.resolve();
-  #bytes = 0;
-  #count = 0;
   #sequence = 0;
   #identity?: Buffer;
   #isClosed = false;
@@ -45,123 +30,97 @@ export class Producer implements AsyncDisposable {
   constructor(private readonly cluster: Cluster, readonly topic: string, options: ProducerOptions) {
     checkNames(options, ['deliveryTimeoutMs', 'bufferBytes']);
     this.#deliveryTimeoutMs = checkInteger('deliveryTimeoutMs', options.deliveryTimeoutMs ?? 120_000, 1);
-    this.#bufferBytes = checkInteger('bufferBytes', options.bufferBytes ?? 32 << 20, 1);
+    const bufferBytes = checkInteger('bufferBytes', options.bufferBytes ?? 32 << 20, 1);
+    this.#buffer = new SendBuffer(cluster, `topic ${topic}`, bufferBytes, (records, deadline) => this.#send(records, deadline));
   }
 
   /** Resolves when the record is stored. If the buffer is full, it rejects with BUFFER_FULL: see `ready`. */
-  send(record: ProducerRecord): Promise<SendResult> {
-    return new Promise((resolve, reject) => this.#add(record, resolve, reject));
+  send(record: ProducerRecord, options?: WaitOptions): Promise<SendResult> {
+    const send = () => new Promise<SendResult>((resolve, reject) => this.#add(record, resolve, reject));
+    // A function that is given to map or forEach also gets an index.
+    return options === undefined || typeof options === 'number' ? send() : wait('send', options, send);
   }
 
   /** Sends the records as fast as the cluster takes them, and waits for their results. Stops at the first failure, and throws it. */
-  async sendAll(records: Iterable<ProducerRecord> | AsyncIterable<ProducerRecord>): Promise<void> {
+  sendAll(records: Iterable<ProducerRecord> | AsyncIterable<ProducerRecord>, options: WaitOptions = {}): Promise<void> {
     const failures: unknown[] = [];
-    try {
-      for await (const record of records) {
-        while (this.#isFull) await this.#progress();
-        if (failures.length) break;
-        this.#add(record, () => undefined, (error) => failures.push(error));
+    return wait('sendAll', options, async () => {
+      try {
+        for await (const record of records) {
+          while (this.#buffer.isFull) await this.#buffer.progress();
+          if (failures.length) break;
+          this.#add(record, () => undefined, (error) => failures.push(error));
+        }
+      } finally {
+        await this.#buffer.flush();
       }
-    } finally {
-      await this.flush();
-    }
-    if (failures.length) throw failures[0];
+      if (failures.length) throw failures[0];
+    }).catch((error) => {
+      failures.push(error); // stops the loop after a timeout
+      throw error;
+    });
   }
 
   /** Waits until the buffer has room for one record. Call `send` right after it. */
-  ready(): Promise<void> {
+  ready(options?: WaitOptions): Promise<void> {
+    if (options !== undefined) return wait('ready', options, () => this.ready());
     // Callers take turns, so that each one sees the record of the one before.
     return this.#lastReady = this.#lastReady.then(async () => {
-      while (this.#isFull) await this.#progress();
+      while (this.#buffer.isFull) await this.#buffer.progress();
     });
   }
 
   /** Waits until each record that was sent before has its result. */
-  async flush(): Promise<void> {
-    const count = this.#count;
-    while (this.#buffer.length && this.#buffer[0].number < count) await this.#changed.wait();
+  flush(options: WaitOptions = {}): Promise<void> {
+    return wait('flush', options, () => this.#buffer.flush());
   }
 
   /** Refuses further records, and flushes. */
-  close(): Promise<void> {
+  close(options: WaitOptions = {}): Promise<void> {
     this.#isClosed = true;
-    return this.flush();
+    return this.flush(options);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
-  get #isFull(): boolean {
-    return this.#bytes >= this.#bufferBytes;
+  #add(record: ProducerRecord, resolve: (result: SendResult) => void, reject: (error: unknown) => void): void {
+    if (this.#isClosed) throw closed('producer');
+    if (this.#buffer.isFull) throw new HoldfastError('BUFFER_FULL', 'await ready() before send(), or use sendAll(): the buffer is full');
+    this.#buffer.add(encodeWith(encoder, toApi(record, this.topic, this.cluster.hooks)), this.#deliveryTimeoutMs, resolve, reject);
   }
 
-  async #progress(): Promise<void> {
-    await this.#changed.wait();
-    // The next request leaves first, so the caller fills the buffer while the cluster works.
-    if (this.#buffer.length) await sleep(1);
-  }
-
-  #add(record: ProducerRecord, resolve: Pending['resolve'], reject: Pending['reject']): void {
-    if (this.#isClosed) throw new HoldfastError('CLOSED', 'the producer is closed');
-    if (this.#isFull) throw new HoldfastError('BUFFER_FULL', 'await ready() before send(), or use sendAll(): the buffer is full');
-    const message = toApi(record);
-    const encoded = encodeRecord(message);
-    const bytes = encoded.length + OVERHEAD_BYTES * (1 + (message.headers?.length ?? 0));
-    this.#bytes += bytes;
-    this.#buffer.push({ encoded, bytes, number: this.#count++, deadline: performance.now() + this.#deliveryTimeoutMs, resolve, reject });
-    if (this.#buffer.length === 1) void this.#run();
-  }
-
-  async #run(): Promise<void> {
-    this.cluster.active.add(this);
-    while (this.#buffer.length) {
-      await nextTurn();
-      const batch = this.#nextBatch();
-      const again: Pending[] = [];
-      try {
-        const results = await this.#produce(batch);
-        batch.forEach((pending, i) => {
-          const { sendAgain, error, partition, offset, duplicate, scheduleId } = results[i];
-          if (sendAgain) again.push(pending);
-          else if (error) pending.reject(fromItem(error));
-          else pending.resolve({ partition, offset, duplicate, scheduleId });
-        });
-      } catch (error) {
-        batch.forEach((pending) => pending.reject(error));
-      }
-      this.#buffer.splice(0, batch.length, ...again);
-      this.#bytes -= bytesOf(batch) - bytesOf(again);
-      this.#changed.notify();
-      if (again.length === batch.length) await sleep(RETRY_DELAY_MS);
-    }
-    this.cluster.active.delete(this);
-  }
-
-  /** A request has the deadline of its last record. So its records must be of about the same age. */
-  #nextBatch(): Pending[] {
-    const deadlineMax = this.#buffer[0].deadline + this.#deliveryTimeoutMs / 10;
-    let bytes = 0;
-    const end = this.#buffer.findIndex((pending) => (bytes += pending.bytes) > REQUEST_BYTES || pending.deadline > deadlineMax);
-    return this.#buffer.slice(0, end < 0 ? undefined : Math.max(end, 1));
-  }
-
-  async #produce(batch: Pending[]): Promise<ProduceResult[]> {
-    const { deadline } = batch[batch.length - 1];
-    if (performance.now() >= deadline) throw new HoldfastError('DEADLINE_EXPIRED', 'check the cluster: the delivery timeout has passed');
+  async #send(records: Uint8Array[], deadline: number): Promise<Results<SendResult>> {
+    let results: Results<SendResult>;
     try {
-      this.#identity ??= (await this.cluster.call(RecordService.Produce, () => ({ topic: this.topic }), { deadline })).producer;
+      results = (await this.#produce(records, deadline)).map(({ sendAgain, error, partition, offset, duplicate, scheduleId }) =>
+        (sendAgain ? AGAIN : error ? fromItem(error) : { partition, offset, duplicate, scheduleId }));
+    } catch (error) {
+      if (!(error instanceof HoldfastError)) throw error;
+      results = records.map(() => error);
+    }
+    return results.map((result) => {
+      if (!hasReason(result, 'TOPIC_DELETED')) return result;
+      // Only a new identity can write to a new topic with the same name.
+      this.#identity = undefined;
+      return result.outcome === 'NOT_APPLIED' ? AGAIN : result;
+    });
+  }
+
+  async #produce(records: Uint8Array[], deadline: number): Promise<ProduceResult[]> {
+    try {
+      if (!this.#identity) {
+        this.#identity = (await this.cluster.call(RecordService.Produce, () => ({ topic: this.topic }), { deadline })).producer;
+        this.#sequence = 0;
+      }
     } catch (error) {
       throw error instanceof HoldfastError ? withOutcome(error, 'NOT_APPLIED') : error;
     }
     const request = { topic: this.topic, producer: this.#identity, sequence: ++this.#sequence };
-    const records = batch.map(({ encoded }) => encoded);
-    const requestSerialize = (isRetry: boolean) => Buffer.concat([RecordService.Produce.requestSerialize({ ...request, isRetry }), ...records]);
     let attempts = 0;
-    const response = await this.cluster.call({ ...RecordService.Produce, requestSerialize }, () => attempts++ > 0, { deadline });
+    const response = await this.cluster.call(withRecords(RecordService.Produce, records), () => ({ ...request, isRetry: attempts++ > 0 }), { deadline });
     this.#identity = response.producer;
     return response.results;
   }
 }
-
-const bytesOf = (records: Pending[]): number => records.reduce((sum, { bytes }) => sum + bytes, 0);

@@ -1,32 +1,52 @@
 import type { Cluster } from './cluster';
+import { closed } from './errors';
+import { onAbort, wait, type WaitOptions } from './waiting';
 
-/** The life of a reader, consumer or worker: it runs once, until the application or the client stops it. */
+/** The life of a reader, consumer, worker, subscription or checker: it runs once, until the application or the client stops it. */
 export abstract class Receiver implements AsyncDisposable {
   readonly #stopper = new AbortController();
   protected readonly stopped: AbortSignal = this.#stopper.signal;
-  #hasBegun = false;
+  #stopListening?: () => void;
+  #hasRun = false;
+  #isClosed = false;
 
   constructor(protected readonly cluster: Cluster, private readonly signal?: AbortSignal) {}
 
   /** Takes no further records. Those that the application is working on still count. */
   readonly stop = (): void => this.#stopper.abort();
 
-  abstract close(): Promise<void>;
+  /** Stops. A consumer commits and leaves its group, but does not wait for its loop. A worker waits for its handlers. */
+  close(options: WaitOptions = {}): Promise<void> {
+    this.#isClosed = true;
+    this.stop();
+    const finished = Promise.resolve(this.finish()).then(() => this.end());
+    return wait('close', options, () => finished);
+  }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
 
+  /** Runs after `stop`, perhaps several times. */
+  protected abstract finish(): Promise<void> | void;
+
+  /** Call it when the program starts to take records. */
   protected begin(): void {
-    if (this.#hasBegun) throw new TypeError(`a ${this.constructor.name} runs only once: create another one`);
-    this.#hasBegun = true;
-    this.cluster.active.add(this);
-    this.signal?.addEventListener('abort', this.stop);
-    if (this.signal?.aborted) this.stop();
+    const kind = this.constructor.name.toLowerCase();
+    if (this.#hasRun) throw new TypeError(`a ${kind} runs only once: create another one`);
+    if (this.#isClosed) throw closed(kind);
+    this.#hasRun = true;
+    this.register();
+  }
+
+  /** From now on, the client closes this receiver, and the signal stops it. */
+  protected register(): void {
+    this.cluster.receivers.add(this);
+    this.#stopListening ??= onAbort(this.signal, this.stop);
   }
 
   protected end(): void {
-    this.cluster.active.delete(this);
-    this.signal?.removeEventListener('abort', this.stop);
+    this.cluster.receivers.delete(this);
+    this.#stopListening?.();
   }
 }

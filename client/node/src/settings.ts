@@ -4,8 +4,9 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { parse } from 'dot-properties';
-import { checkNames } from './api';
+import { checkOptions } from './checks';
 import type { HoldfastError } from './errors';
+import type { Hooks } from './records';
 
 export interface ClientOptions {
   /** Each HOST:PORT. A string can have several, separated by commas. */
@@ -23,6 +24,9 @@ export interface ClientOptions {
   requestTimeoutMs?: number;
   /** Gets the failures after which the client tries again. */
   onRetry?: (error: HoldfastError) => void;
+  /** Gets the problems that no call can throw. Default: a warning of the process. */
+  onWarning?: (warning: Error) => void;
+  hooks?: Hooks;
 }
 
 export interface Settings {
@@ -36,7 +40,11 @@ const CONTEXTS_BYTES_MAX = 1 << 20;
 const variable = (name: string): string | undefined => process.env[`HOLDFAST_${name}`]?.trim() || undefined;
 
 export function findSettings(options: ClientOptions): Settings {
-  checkNames(options, ['addresses', 'context', 'certificates', 'user', 'password', 'apiKey', 'token', 'requestTimeoutMs', 'onRetry']);
+  checkOptions(options, {
+    addresses: 'any', context: 'string', certificates: 'string', user: 'string', password: 'string', apiKey: 'string', token: 'any',
+    requestTimeoutMs: 'any', onRetry: 'function', onWarning: 'function', hooks: 'object',
+  });
+  checkOptions(options.hooks ?? {}, { onSend: 'function', aroundHandler: 'function' });
   const context = findContext(options);
   const addresses = String(options.addresses ?? context.address ?? variable('ADDRESS') ?? '127.0.0.1:7400');
   const certificates = options.certificates ?? variable('CERTIFICATES') ?? context.certificates;
@@ -78,7 +86,9 @@ function findLogin(options: ClientOptions, contextUser?: string): Settings['auth
 
 function bearer(secret: string): string {
   // The error of grpc-js would show the secret.
-  if (!/^[!-~]+$/.test(secret.trim())) throw new TypeError('an API key or token has only letters, digits and punctuation');
+  if (typeof secret !== 'string' || !/^[!-~]+$/.test(secret.trim())) {
+    throw new TypeError('an API key or token is a string that has only letters, digits and punctuation');
+  }
   return `Bearer ${secret.trim()}`;
 }
 

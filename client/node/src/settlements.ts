@@ -1,9 +1,11 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import type { Settlement } from './generated/holdfast/v1/Settlement';
 import type { SettleResponse__Output as SettleResponse } from './generated/holdfast/v1/SettleResponse';
+import type { TransactionRef } from './generated/holdfast/v1/TransactionRef';
 import { QueueService } from './api';
-import { type Cluster, RETRY_DELAY_MS } from './cluster';
-import { fromItem, withOutcome } from './errors';
+import { now } from './clock';
+import { type Cluster, type Patience, RETRY_DELAY_MS } from './cluster';
+import { checkItems, fromItem, withOutcome } from './errors';
 import { SILENCE_MAX_MS } from './stream';
 
 const ATTEMPT_MIN_MS = 2_000;
@@ -13,19 +15,25 @@ export class Settlements {
   readonly #waiting: Settlement[] = [];
   #response?: Promise<SettleResponse>;
 
-  constructor(private readonly cluster: Cluster, private readonly topic: string, private readonly group: string) {}
+  constructor(private readonly cluster: Cluster, readonly topic: string, private readonly group: string) {}
 
   async settle(settlement: Settlement, leaseMs: number): Promise<void> {
-    const deadline = performance.now() + this.cluster.timeoutMs;
+    const deadline = now() + this.cluster.timeoutMs;
     for (let mayBeApplied = false; ;) {
       const index = this.#waiting.push(settlement) - 1;
       const { error } = (await (this.#response ??= this.#send(leaseMs))).results[index];
       if (!error) return;
       const failure = fromItem(error);
-      if (failure.retryAfterMs === undefined || performance.now() > deadline) throw mayBeApplied ? withOutcome(failure, 'UNKNOWN') : failure;
+      if (failure.retryAfterMs === undefined || now() > deadline) throw mayBeApplied ? withOutcome(failure, 'UNKNOWN') : failure;
       mayBeApplied ||= failure.outcome !== 'NOT_APPLIED';
       await sleep(Math.max(failure.retryAfterMs, RETRY_DELAY_MS));
     }
+  }
+
+  /** Accepts a job if the transaction commits. */
+  async stage(leaseToken: Buffer, transaction: TransactionRef, patience: Patience): Promise<void> {
+    const settlements: Settlement[] = [{ leaseToken, outcome: 'OUTCOME_ACCEPT' }];
+    checkItems(await this.cluster.call(QueueService.Settle, () => ({ topic: this.topic, group: this.group, settlements, transaction }), patience));
   }
 
   async #send(leaseMs: number): Promise<SettleResponse> {

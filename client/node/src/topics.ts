@@ -1,8 +1,9 @@
 import type { Topic__Output as Topic } from './generated/holdfast/v1/Topic';
 import type { TopicConfig } from './generated/holdfast/v1/TopicConfig';
-import { checkInteger, checkMessage, TopicService } from './api';
+import { checkMessage, TopicService } from './api';
+import { check, checkInteger } from './checks';
 import type { Cluster } from './cluster';
-import { HoldfastError } from './errors';
+import { hasReason } from './errors';
 
 export type { Topic, TopicConfig };
 
@@ -11,6 +12,7 @@ export class Topics {
   constructor(private readonly cluster: Cluster) {}
 
   async create(name: string, config: TopicConfig = {}): Promise<Topic> {
+    check('name', name, 'string');
     checkMessage('TopicConfig', config);
     return (await this.cluster.call(TopicService.CreateTopic, () => ({ name, config }))).topic!;
   }
@@ -22,10 +24,12 @@ export class Topics {
   }
 
   async get(name: string): Promise<Topic> {
+    check('name', name, 'string');
     return (await this.cluster.call(TopicService.GetTopic, () => ({ name, linearizable: true }))).topic!;
   }
 
   async list(prefix = ''): Promise<Topic[]> {
+    check('prefix', prefix, 'string');
     const topics: Topic[] = [];
     let pageToken = '';
     do {
@@ -38,6 +42,7 @@ export class Topics {
 
   /** Changes the given settings. Null restores a default. */
   async update(name: string, config: TopicConfig): Promise<Topic> {
+    check('name', name, 'string');
     checkMessage('TopicConfig', config);
     const paths = Object.entries(config).flatMap(([key, value]) => (value === undefined ? [] : key.replace(/[A-Z]/g, '_$&').toLowerCase()));
     return (await this.cluster.call(TopicService.UpdateTopic, () => ({ name, config, updateMask: { paths } }))).topic!;
@@ -45,6 +50,7 @@ export class Topics {
 
   /** Deletes the records of a partition before an offset. */
   async trim(topic: string, partition: number, beforeOffset: number): Promise<void> {
+    check('topic', topic, 'string');
     checkInteger('partition', partition, 0);
     checkInteger('beforeOffset', beforeOffset, 0, Number.MAX_SAFE_INTEGER);
     await this.cluster.call(TopicService.TrimTopic, () => ({ partition: { topic, partition }, beforeOffset }));
@@ -58,5 +64,5 @@ export class Topics {
 }
 
 const ignore = (...reasons: string[]) => (error: unknown): undefined => {
-  if (!(error instanceof HoldfastError && reasons.includes(error.reason))) throw error;
+  if (!hasReason(error, ...reasons)) throw error;
 };

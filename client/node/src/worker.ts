@@ -1,138 +1,186 @@
 import { randomUUID } from 'node:crypto';
-import type { Delivery__Output as ApiDelivery } from './generated/holdfast/v1/Delivery';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { PollRequest } from './generated/holdfast/v1/PollRequest';
 import type { QueueConfig } from './generated/holdfast/v1/QueueConfig';
 import type { Settlement } from './generated/holdfast/v1/Settlement';
-import { checkInteger, checkMessage, checkNames, fromMillis, QueueService, toMillis } from './api';
+import { checkMessage, fromMillis, QueueService } from './api';
+import { check, checkInteger, checkMillis, checkOptions } from './checks';
+import { after, blockedMs } from './clock';
 import type { Cluster } from './cluster';
-import { Condition } from './condition';
-import { HoldfastError } from './errors';
+import { type Delivery, Job } from './job';
+import { PrefetchWindow } from './prefetch';
 import { Receiver } from './receiver';
-import { fromApi, type ReceivedRecord, text } from './records';
+import { runHandler } from './records';
 import { Settlements } from './settlements';
+import { Condition, onAbort } from './waiting';
 
 export interface WorkerOptions {
   /** Handlers that run at the same time, up to 10,000. Default: 1. */
   concurrency?: number;
+  /** How many jobs one call leases, if fewer handlers are free. Default: it adapts to the speed of the handlers. */
+  prefetch?: number;
+  /** Only jobs whose headers match this condition, such as `region = 'eu'`. */
+  selector?: string;
   /** Creates a missing group, with default settings or with these. Default: true. */
   create?: boolean | QueueConfig;
   /** Default: the lease of the group. */
   leaseMs?: number;
   /** Ends `run`, as `stop()` does. */
   signal?: AbortSignal;
-  /** Gets the exceptions of handlers, and failed settlements. Default: a warning of the process. */
+  /** Gets the exceptions of handlers, lost leases and failed settlements. Default: a warning. */
   onError?: (error: unknown, delivery: Delivery) => void;
-}
-
-export interface Delivery extends ReceivedRecord, Pick<ApiDelivery, 'deliveryCount' | 'failureCount'> {
-  /** Aborted when the lease cannot be extended. Another member may then get the record. */
-  signal: AbortSignal;
 }
 
 export type Handler = (delivery: Delivery) => unknown;
 
-const RETRY_DELAY_MAX_MS = 30 * 86_400_000;
-const REASON_LENGTH_MAX = 200;
 /** `stop` lets a poll finish, because the records of a cancelled one could stay leased. */
 const POLL_WAIT_MS = 1_000;
+const TICK_MS = 50;
+/** After this time, a prefetched job is released for idle workers. */
+const WAITING_MAX_MS = 1_000;
+const WAITING_BYTES_MAX = 8 << 20;
+const JOBS_MAX = 10_000;
+const CLOSE_USUAL_MAX_MS = 10_000;
 
-/** A handler throws it to make the record a dead letter. */
-export class Reject extends Error {}
-
-/** A handler throws it to get the record again, after this delay or that of the group. */
-export class Retry extends Error {
-  constructor(reason?: string, readonly delayMs?: number) {
-    super(reason);
-    checkInteger('delayMs', Math.floor(delayMs ?? 0), 0, RETRY_DELAY_MAX_MS);
-  }
-}
-
-/** A member of a queue group. It leases only records for which a handler is free, and extends their leases while it runs. */
+/** A member of a queue group. It extends the leases of its jobs while their handlers run. */
 export class Worker extends Receiver {
+  readonly #request: PollRequest;
+  readonly #concurrency: number;
+  readonly #leaseMs?: number;
+  readonly #window: PrefetchWindow;
   readonly #settlements: Settlements;
   readonly #changed = new Condition();
-  #jobs = 0;
+  readonly #waiting: Job[] = [];
+  readonly #running = new Set<Job>();
+  #loops = 0;
+  #settling = 0;
+  #tickedAt = 0;
+  #isRunning = false;
 
   constructor(cluster: Cluster, readonly topic: string, readonly group: string, private readonly options: WorkerOptions) {
+    checkOptions(options, {
+      concurrency: 'any', prefetch: 'any', selector: 'string', create: 'any', leaseMs: 'any', signal: 'AbortSignal', onError: 'function',
+    });
     super(cluster, options.signal);
-    checkNames(options, ['concurrency', 'create', 'leaseMs', 'signal', 'onError']);
-    if (typeof options.create === 'object') checkMessage('QueueConfig', options.create);
+    const { concurrency = 1, create = true, prefetch, selector } = options;
+    if (create && create !== true) checkMessage('QueueConfig', create);
+    if (prefetch !== undefined) checkInteger('prefetch', prefetch, 1, JOBS_MAX);
+    this.#concurrency = checkInteger('concurrency', concurrency, 1, JOBS_MAX);
+    this.#leaseMs = checkMillis('leaseMs', options.leaseMs, 100);
+    this.#request = {
+      topic, group, selector, member: `node-${process.pid}-${randomUUID().slice(0, 8)}`,
+      lease: fromMillis(this.#leaseMs), createWith: create === true ? {} : create || undefined,
+    };
+    this.#window = new PrefetchWindow(concurrency);
     this.#settlements = new Settlements(cluster, topic, group);
+    onAbort(this.stopped, this.#changed.notify);
   }
 
   /** Accepts a record when the handler returns, and retries it when the handler throws. Ends after `stop`, when all records are settled. */
   async run(handler: Handler): Promise<void> {
-    if (typeof handler !== 'function') throw new TypeError('the handler must be a function');
-    const { topic, group, options: { concurrency = 1, create = true, leaseMs } } = this;
-    checkInteger('concurrency', concurrency, 1, 10_000);
-    const request = {
-      topic, group, groupId: 0, member: `node-${process.pid}-${randomUUID().slice(0, 8)}`,
-      lease: fromMillis(leaseMs), createWith: create === true ? {} : create || undefined,
-    };
+    check('the handler', handler, 'function');
+    if (arguments.length > 1) throw new TypeError('give options such as concurrency to client.worker(), not to run()');
     this.begin();
+    this.#isRunning = true;
+    const ticker = setInterval(() => this.#tick(), TICK_MS);
     try {
       while (!this.stopped.aborted) {
-        // The first poll does not wait, because it has a deadline.
-        const [wait, deadline] = request.groupId ? [fromMillis(POLL_WAIT_MS), Infinity] : [];
-        const poll = () => ({ ...request, wait, recordsMax: concurrency - this.#jobs });
-        const { groupId, deliveries } = await this.cluster.call(QueueService.Poll, poll, { deadline, signal: this.stopped });
-        request.groupId = groupId;
-        for (const delivery of deliveries) void this.#work(delivery, handler);
-        while (this.#jobs >= concurrency) await this.#changed.wait();
+        if (this.#isPollDue) await this.#poll(handler);
+        else await this.#changed.wait();
       }
     } catch (error) {
       if (!this.stopped.aborted) throw error;
     } finally {
-      while (this.#jobs) await this.#changed.wait();
+      this.stop();
+      this.#releaseWaiting();
+      while (this.#loops || this.#settling) await this.#changed.wait();
+      clearInterval(ticker);
+      this.#isRunning = false;
       this.end();
       this.#changed.notify();
     }
   }
 
-  /** Stops, and waits for the handlers. A handler itself must call `stop` instead. */
-  async close(): Promise<void> {
-    this.stop();
-    while (this.cluster.active.has(this)) await this.#changed.wait();
+  protected async finish(): Promise<void> {
+    const stopTimer = after(CLOSE_USUAL_MAX_MS, () => this.cluster.warn(
+      `close() still waits for ${this.#running.size} handlers of group ${this.group}; a handler itself must call stop() instead`));
+    while (this.#isRunning) await this.#changed.wait();
+    stopTimer();
   }
 
-  async #work({ record, lease, leaseToken, deliveryCount, failureCount }: ApiDelivery, handler: Handler): Promise<void> {
-    this.#jobs++;
-    const lost = new AbortController();
-    const delivery = { ...fromApi(this.topic, record!), deliveryCount, failureCount, signal: lost.signal };
-    const settle = (settlement: Settlement) => this.#settlements.settle({ leaseToken, ...settlement }, toMillis(lease));
-    let isHandled = false;
-    const renewal = setTimeout(() => {
-      settle({ outcome: 'OUTCOME_EXTEND', delay: fromMillis(this.options.leaseMs) }).then(() => isHandled || renewal.refresh(), (error) => {
-        if (isHandled) return;
-        if (error instanceof HoldfastError && error.retryAfterMs !== undefined) renewal.refresh();
-        else lost.abort(error);
-      });
-    }, toMillis(lease) / 3);
-    const settlement = await this.#handle(delivery, handler);
-    isHandled = true;
-    clearTimeout(renewal);
-    await settle(settlement).catch((error) => this.#report(error, delivery));
-    this.#jobs--;
+  get #isPollDue(): boolean {
+    if (this.#settling > JOBS_MAX) return false;
+    if (!this.#waiting.length && this.#loops < this.#concurrency) return true;
+    return !this.options.prefetch && this.#waiting.length < this.#window.spare / 2
+      && this.#waiting.reduce((sum, { bytes }) => sum + bytes, 0) < WAITING_BYTES_MAX;
+  }
+
+  async #poll(handler: Handler): Promise<void> {
+    const request = this.#request;
+    // The first poll does not wait, because it has a deadline.
+    const [wait, deadline] = request.groupId ? [fromMillis(POLL_WAIT_MS), Infinity] : [];
+    let blockedBefore = 0;
+    const poll = () => {
+      blockedBefore = blockedMs();
+      this.#window.resize();
+      const [free, { prefetch }] = [this.#concurrency - this.#loops, this.options];
+      const wanted = prefetch ? Math.max(prefetch, free) : free + this.#window.spare - this.#waiting.length;
+      return { ...request, wait, recordsMax: Math.max(1, Math.min(wanted, JOBS_MAX)) };
+    };
+    const { groupId, deliveries } = await this.cluster.call(QueueService.Poll, poll, { deadline, signal: this.stopped });
+    request.groupId = groupId;
+    if (!deliveries.length) this.#window.reset();
+    const ageMs = blockedMs() - blockedBefore;
+    for (const delivery of deliveries) this.#waiting.push(new Job(this.#settlements, delivery, ageMs, this.#report));
+    while (this.#waiting.length && this.#loops < this.#concurrency && !this.stopped.aborted) void this.#work(handler);
+  }
+
+  async #work(handler: Handler): Promise<void> {
+    this.#loops++;
+    while (this.#waiting.length && !this.stopped.aborted) {
+      // Handlers that never wait for I/O would keep settlements and extensions from being sent.
+      if (performance.now() - this.#tickedAt > 2 * TICK_MS) await sleep(2);
+      const job = this.stopped.aborted ? undefined : this.#waiting.shift();
+      if (!job) break;
+      if (!job.checkLease()) {
+        this.#settle(job, { outcome: 'OUTCOME_RELEASE' });
+        continue;
+      }
+      this.#running.add(job);
+      const start = performance.now();
+      const settlement = await job.run(() => runHandler(this.cluster.hooks, job.delivery, () => handler(job.delivery)), this.stopped);
+      this.#window.count(performance.now() - start);
+      this.#running.delete(job);
+      this.#settle(job, settlement);
+      this.#changed.notify();
+    }
+    this.#loops--;
     this.#changed.notify();
   }
 
-  async #handle(delivery: Delivery, handler: Handler): Promise<Settlement> {
-    if (this.stopped.aborted) return { outcome: 'OUTCOME_RELEASE' };
-    try {
-      await handler(delivery);
-      return { outcome: 'OUTCOME_ACCEPT', evenIfExpired: true };
-    } catch (error) {
-      const reason = text('reason', (error instanceof Error ? error.message : String(error)).slice(0, REASON_LENGTH_MAX));
-      if (error instanceof Reject) return { outcome: 'OUTCOME_REJECT', reason };
-      if (error instanceof Retry) return { outcome: 'OUTCOME_RETRY', reason, delay: fromMillis(error.delayMs) };
-      this.#report(error, delivery);
-      return { outcome: 'OUTCOME_RETRY', reason };
-    }
+  #tick(): void {
+    this.#tickedAt = performance.now();
+    if (!this.options.prefetch && this.#tickedAt - this.#waiting[0]?.arrivedAt > WAITING_MAX_MS) this.#releaseWaiting();
+    for (const job of [...this.#running, ...this.#waiting]) job.keepLease(this.#leaseMs);
   }
 
-  #report(error: unknown, delivery: Delivery): void {
+  #releaseWaiting(): void {
+    this.#window.reset();
+    for (const job of this.#waiting.splice(0)) this.#settle(job, { outcome: 'OUTCOME_RELEASE' });
+  }
+
+  #settle(job: Job, settlement?: Settlement): void {
+    this.#settling++;
+    void job.settle(settlement).then(() => {
+      this.#settling--;
+      this.#changed.notify();
+    });
+  }
+
+  readonly #report = (error: unknown, delivery: Delivery): void => {
     const { onError } = this.options;
     // An exception of onError must not leave the record leased.
     if (onError) queueMicrotask(() => onError(error, delivery));
-    else process.emitWarning(`${this.topic}/${delivery.partition}@${delivery.offset} failed: ${String(error)}`, 'HoldfastWarning');
-  }
+    else this.cluster.warn(`${this.topic}/${delivery.partition}@${delivery.offset} failed`, error);
+  };
 }

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { Server, ServerCredentials, status } from '@grpc/grpc-js';
-import { Client } from 'holdfast-client';
+import { Client, Retry } from 'holdfast-client';
 import { ADDRESS, collect, connect, newProxy, newTopic } from './cluster.mjs';
 
 const { HOLDFAST_CERTIFICATES, BILLING_PASSWORD, BILLING_KEY } = process.env;
@@ -52,6 +52,43 @@ test('refuses wrong options', async (t) => {
     await assert.rejects(connect(t).topics.create('never', config), /TypeError|RangeError/);
   }
   assert.throws(() => connect(t).consumer('orders', { group: 'billing' }), /group must be a string/);
+});
+
+test('refuses arguments of a wrong type', async (t) => {
+  const client = connect(t);
+  const calls = [
+    () => new Client(7400), () => new Client({ onRetry: true }), () => new Client({ hooks: { send() {} } }),
+    () => client.producer('t', 5000), () => client.producer('t').flush(5000), () => client.producer('t').sendAll('text'), () => client.close(5000),
+    () => client.reader('t', { partitions: '0' }), () => client.reader('t', { stopAtEnd: 'false' }), () => client.reader('t', { start: '5' }),
+    () => client.reader('t', { offsets: [5] }), () => client.reader('t', { signal: new AbortController() }),
+    () => client.consumer([], 'g'), () => client.consumer([7], 'g'), () => client.consumer('t', 'g', { processingTimeoutMs: 300 }),
+    () => client.consumer('t', 'g').pause([0]), () => client.consumer('t', 'g').pause('t'), () => client.consumer('t', 'g').seek(),
+    () => client.consumer(['t', 'u'], 'g').seek(0), () => client.worker('t', 'g', { leaseMs: 30 }), () => client.worker('t', 'g', { leaseMs: new Date() }),
+    () => client.worker('t', 'g', { create: { subjects: 'mail' } }), () => client.worker('t', 'g').run(() => {}, { concurrency: 5 }), () => new Retry(500),
+    () => client.topics.create('t', { subjects: 'mail' }), () => client.topics.create('t', { partitions: true }), () => client.topics.list(7),
+    () => client.publish('s', { id: 1 }), () => client.publish('s', 1), () => client.publish('s', '', { value: 'v' }), () => client.request('s', '', 5000),
+    () => client.subscribe('s', () => {}), () => client.subscribe('s', { start: Date.now() }), () => client.reply({}, ''),
+    () => client.transactions('id', { timeoutMs: 60 }), () => client.prepare('t', { value: 'v' }), () => client.checker('g', 'commit'),
+  ];
+
+  for (const call of calls) await assert.rejects(async () => call(), /TypeError|RangeError/, String(call));
+
+  await client.topics.list('still open');
+});
+
+test('refuses to use an object again', async (t) => {
+  const { client, topic } = await newTopic(t);
+  const [finished, closed, subscription] = [client.reader(topic, { stopAtEnd: true }), client.consumer(topic, topic), await client.subscribe(topic)];
+  await collect(finished);
+  await closed.close();
+
+  await assert.rejects(collect(finished), /runs only once/);
+  await assert.rejects(collect(closed), { reason: 'CLOSED' });
+  await assert.rejects(closed.seek(0), { reason: 'CLOSED' });
+  await client.close();
+  for (const call of [() => collect(subscription), () => collect(client.reader(topic)), () => client.publish('s', ''), () => client.subscribe('s')]) {
+    await assert.rejects(call, { reason: 'CLOSED' });
+  }
 });
 
 test('logs in with a password, a key or a token', async (t) => {

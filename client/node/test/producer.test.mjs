@@ -24,7 +24,9 @@ test('keeps all parts of a record', async (t) => {
 test('refuses a bad record, and stores its neighbours', async (t) => {
   const { client, topic } = await newTopic(t);
   const producer = client.producer(topic);
-  const bad = ['text', null, { vaule: 'x' }, { value: 7 }, { value: {} }, { headers: ['ab'] }, { priority: 10 }, { ttlMs: -1 }, { eventTime: new Date('never') }];
+  const bad = ['text', null, { vaule: 'x' }, { value: 7 }, { value: {} }, { headers: ['ab'] }, { priority: 10 }, { ttlMs: -1 },
+    { eventTime: new Date('never') }, [], new Map(), Promise.resolve({}), { headers: 'a=b' }, { headers: { a: 1 } },
+    { eventTime: 1_700_000_000 }, { ttlMs: new Date() }];
 
   await Promise.all([
     producer.send({ value: 'first', messageId: '\ud83d' }),
@@ -36,6 +38,52 @@ test('refuses a bad record, and stores its neighbours', async (t) => {
   await assert.rejects(producer.send({ value: Buffer.alloc(20 << 20) }), { reason: 'RECORD_TOO_LARGE', outcome: 'NOT_APPLIED' });
   await assert.rejects(client.producer('missing').sendAll([{}]), { reason: 'TOPIC_NOT_FOUND', outcome: 'NOT_APPLIED' });
   assert.deepEqual(await stored(client, topic), ['first', 'last']);
+});
+
+test('refuses a delay that is given as a time, and can cancel a delayed record', async (t) => {
+  const { client, topic } = await newTopic(t);
+  const producer = client.producer(topic);
+
+  for (const deliverAt of [3_600_000, Date.now() / 1000 + 60, new Date(Date.now() / 1000)]) await assert.rejects(producer.send({ deliverAt }), /use delayMs/);
+  await assert.rejects(producer.send({ delayMs: new Date() }), /delayMs must be a number of milliseconds/);
+  for (const record of [{ delayMs: 3_600_000 }, { deliverAt: Date.now() + 3_600_000 }]) {
+    const { scheduleId } = await producer.send(record);
+    await client.cancelScheduled(topic, scheduleId);
+    await assert.rejects(client.cancelScheduled(topic, scheduleId), { reason: 'SCHEDULE_NOT_FOUND' });
+  }
+
+  assert.deepEqual(await stored(client, topic), []);
+});
+
+test('continues when its topic is created again', async (t) => {
+  const { client, topic } = await newTopic(t);
+  const producer = client.producer(topic);
+  await producer.send({ value: 'before' });
+
+  await client.topics.delete(topic);
+  await client.topics.create(topic);
+  await producer.send({ value: 'after' });
+  assert.deepEqual(await stored(client, topic), ['after']);
+
+  await client.topics.delete(topic);
+  await assert.rejects(producer.send({}), { reason: 'TOPIC_NOT_FOUND', outcome: 'NOT_APPLIED' });
+});
+
+test('stays usable after a wait has timed out or was cancelled', async (t) => {
+  const { client: admin, topic } = await newTopic(t);
+  const proxy = await newProxy(t);
+  const producer = connect(t, proxy.address).producer(topic, { bufferBytes: 1 });
+  await producer.send({ value: '0' });
+
+  proxy.isMute = true;
+  await assert.rejects(producer.send({ value: '1' }, { timeoutMs: 10 }), { reason: 'DEADLINE_EXPIRED', outcome: 'UNKNOWN' });
+  await assert.rejects(producer.flush({ timeoutMs: 10 }), /flush has not finished within 10 ms/);
+  await assert.rejects(producer.ready({ signal: AbortSignal.timeout(10) }), { name: 'TimeoutError' });
+  proxy.isMute = false;
+  proxy.cut();
+
+  await producer.sendAll([{ value: '2' }]);
+  assert.deepEqual(await stored(admin, topic), numbers(3));
 });
 
 test('keeps the order of each key while partitions are added', async (t) => {

@@ -51,6 +51,35 @@ describe('readers, consumers and workers', { concurrency: true }, () => {
     assert.deepEqual(await Promise.all(ends), [[], [], undefined]);
   });
 
+  test('lose no record if a timeout wins the race against next()', async (t) => {
+    const { client, topic } = await newTopic(t);
+    const [reader, consumer, subscription] = [client.reader(topic), client.consumer(topic, topic), await client.subscribe(topic)];
+    const iterators = [reader, consumer, subscription].map((receiver) => receiver[Symbol.asyncIterator]());
+    const race = async (iterator) => (await Promise.race([iterator.next(), sleep(5)]))?.value.value.toString();
+    for (const iterator of [...iterators, ...iterators]) assert.equal(await race(iterator), undefined);
+
+    await client.producer(topic).sendAll(numbers(3).map((value) => ({ value })));
+
+    for (const iterator of iterators) {
+      const got = [];
+      await until(async () => got.push(...await race(iterator) ?? []) === 3);
+      assert.deepEqual(got, numbers(3));
+      assert.equal(await race(iterator), undefined);
+      await iterator.return();
+    }
+  });
+
+  test('a reader serves calls of next() that overlap', async (t) => {
+    const { client, topic } = await newTopic(t, numbers(6));
+    const iterator = client.reader(topic, { offsets: { 0: 1 } })[Symbol.asyncIterator]();
+    const offset = ({ value }) => value.offset;
+
+    await iterator.next();
+
+    assert.deepEqual((await Promise.all([iterator.next(), iterator.next()])).map(offset), [2, 3]);
+    assert.deepEqual(await Promise.all([iterator.next().then(offset), iterator.next().then(offset)]), [4, 5]);
+  });
+
   test('a group reports deleted records until a member handles them', async (t) => {
     const { client, topic } = await newTopic(t, numbers(5));
     const gaps = [];

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Runs the tests, examples and guide of the Node.js package on a secured node. */
@@ -12,8 +13,9 @@ class NodeClientIT extends PackageTests {
     void shouldPassTheTestsOfNode() throws Exception {
         assumeNode();
         exportVariables();
+        shell.run("export HOLDFAST_BIN=" + folder.resolve("holdfast"));
 
-        assertThat(shell.run("node --test --test-reporter=tap " + quoted("client/node/test") + "/*.test.mjs"))
+        assertThat(shell.run("node --test --test-concurrency=3 --test-reporter=tap " + quoted("client/node/test") + "/*.test.mjs"))
                 .containsPattern("# pass [1-9]\\d")
                 .doesNotContain("DeprecationWarning");
     }
@@ -29,12 +31,21 @@ class NodeClientIT extends PackageTests {
         shell.run("mkdir node_modules && mv package node_modules/holdfast-client");
         shell.run("holdfast context add test --address %s --certificates %s"
                 .formatted(cluster.address(1), cluster.certificates().resolve("admin")));
-        Files.copy(ROOT.resolve("examples/node/orders.mjs"), folder.resolve("orders.mjs"));
-        Files.write(folder.resolve("guide.mjs"), find("(?s)```js\n(.*?)```", "docs/guide/node.md"));
 
-        assertThat(shell.run("node orders.mjs").lines()).hasSize(10).allMatch(line -> line.matches(ORDER));
-        assertThat(shell.run("node guide.mjs").lines())
-                .containsSubsequence(find("// prints (.*)", "docs/guide/node.md"));
+        assertThat(runExample("orders.mjs")).hasSize(10).allMatch(line -> line.matches(ORDER));
+        assertThat(runExample("three_readers.mjs"))
+                .hasSize(15)
+                .doesNotHaveDuplicates()
+                .allMatch(line -> line.matches("(log|queue|subscriber): [1-5]"));
+        for (String page : List.of("docs/guide/node.md", "docs/guide/node-advanced.md")) {
+            Files.write(folder.resolve("guide.mjs"), find("(?s)```js\n(.*?)```", page));
+            assertThat(shell.run("node guide.mjs").lines()).containsSubsequence(find("// prints (.*)", page));
+        }
+    }
+
+    private List<String> runExample(String name) throws Exception {
+        Files.copy(ROOT.resolve("examples/node").resolve(name), folder.resolve(name));
+        return shell.run("node " + name).lines().toList();
     }
 
     private static void assumeNode() {

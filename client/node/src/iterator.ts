@@ -1,0 +1,57 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
+type Handlers<T, A, B> = [(((value: T) => A | PromiseLike<A>) | null)?, (((reason: unknown) => B | PromiseLike<B>) | null)?];
+
+/** The promise of one `next()`. `Promise.race` calls its `then`, but `await` does not. */
+class Step<Item> extends Promise<IteratorResult<Item, void>> {
+  isRaced = false;
+  isRead = true;
+  result?: IteratorResult<Item, void>;
+
+  static {
+    // With another constructor, `await` would call `then` too.
+    this.prototype.constructor = Promise;
+  }
+
+  override then<A, B>(...handlers: Handlers<IteratorResult<Item, void>, A, B>): Promise<A | B> {
+    this.isRaced = true;
+    return super.then(...handlers);
+  }
+}
+
+/** Notes whether the program looks at the result. */
+function watched<Item>(step: Step<Item>, result: IteratorResult<Item, void>): IteratorResult<Item, void> {
+  step.result = result;
+  step.isRead = false;
+  const read = (name: 'done' | 'value') => ({ enumerable: true, get: () => ((step.isRead = true), result[name]) });
+  return Object.defineProperties({}, { value: read('value'), done: read('done') }) as IteratorResult<Item, void>;
+}
+
+/**
+ * Makes a generator safe for `Promise.race([iterator.next(), timeout])`. A `next()` that has lost such a race still takes a record, which
+ * the program never sees. The following `next()` returns that record.
+ *
+ * @param stop ends a `next()` that waits, because a generator queues `return()` behind it
+ */
+export function raceable<Item>(source: AsyncGenerator<Item, void>, stop: () => void): AsyncGenerator<Item, void> {
+  const [next, end] = [source.next.bind(source), source.return.bind(source)];
+  let last: Step<Item> | undefined;
+
+  async function after(earlier: Step<Item>): Promise<IteratorResult<Item, void>> {
+    await earlier;
+    if (!earlier.isRead) await nextTurn();
+    return earlier.isRead ? next() : earlier.result!;
+  }
+
+  source.next = () => {
+    const result = last?.isRaced ? after(last) : next();
+    const step: Step<Item> = new Step((resolve, reject) => void result.then((item) => resolve(step.isRaced ? watched(step, item) : item), reject));
+    return last = step;
+  };
+  source.return = (value) => {
+    last = undefined;
+    stop();
+    return end(value);
+  };
+  return source;
+}

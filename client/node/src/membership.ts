@@ -1,0 +1,136 @@
+import type { ConsumeRequest } from './generated/holdfast/v1/ConsumeRequest';
+import type { ConsumeResponse__Output as ConsumeResponse } from './generated/holdfast/v1/ConsumeResponse';
+import type { SeekTarget } from './generated/holdfast/v1/SeekTarget';
+import { fromItem, type HoldfastError, unavailable, withOutcome, type WriteOutcome } from './errors';
+import type { PausedPartitions, TopicPartition } from './partitions';
+import { type DeletedRecords, fromApi, type ReceivedRecord } from './records';
+import type { Stream } from './stream';
+
+/** After a longer silence, the node may be gone, and another member may have the partitions. */
+const SILENCE_MAX_MS = 5_000;
+
+interface Seek {
+  target: SeekTarget;
+  resolve(): void;
+  reject(error: HoldfastError): void;
+}
+
+/** The state of one Consume stream. All counts begin with the stream. */
+export class Membership {
+  /** The responses with records or a deletion that the loop has not finished. The window of the node limits them. */
+  responses: ConsumeResponse[] = [];
+  /** It has arrived, but the program does not know it yet. */
+  assignment?: TopicPartition[];
+  /** As the program knows them. */
+  owned: TopicPartition[] = [];
+  processed = 0;
+  failure?: HoldfastError;
+  readonly id: string;
+  readonly canRewind: boolean;
+  /** Of the next record in the first response. */
+  #index = 0;
+  #begun = 0;
+  #deletions = 0;
+  #assignments = 0;
+  #heardAt = 0;
+  #isRewindDue = false;
+  #dueSeeks: Seek[] = [];
+  /** Present while a rewind has no answer. */
+  #sentSeeks?: Seek[];
+
+  constructor(readonly stream: Stream<ConsumeRequest, ConsumeResponse>, first: ConsumeResponse, private readonly paused: PausedPartitions) {
+    this.id = first.memberId;
+    this.canRewind = first.assignment !== null;
+  }
+
+  get isSilent(): boolean {
+    return performance.now() - this.#heardAt > SILENCE_MAX_MS;
+  }
+
+  receive(response: ConsumeResponse): void {
+    const { assignment, rewound, records, deleted } = response;
+    this.#heardAt = performance.now();
+    if (assignment) this.assignment = assignment.partitions.map(({ topic, partition }) => ({ topic, partition }));
+    if (rewound) {
+      this.#sentSeeks?.forEach((seek) => (rewound.error ? seek.reject(fromItem(rewound.error)) : seek.resolve()));
+      this.#sentSeeks = undefined;
+      if (this.#isRewindDue) this.rewind();
+    }
+    if (!this.#sentSeeks && !this.failure && (records.length || deleted)) this.responses.push(response);
+  }
+
+  acknowledge(): void {
+    this.stream.write({ processed: this.processed });
+  }
+
+  /** Begins the next records of the first response. */
+  take(countMax: number): ReceivedRecord[] {
+    const { topic, records, ownershipEpoch } = this.responses[0];
+    const taken = records.slice(this.#index, this.#index += countMax).map((stored) => Object.assign(fromApi(topic, stored), { ownershipEpoch }));
+    this.#begun += taken.length;
+    if (this.#index >= records.length) this.#dropFirst();
+    return taken;
+  }
+
+  /** Ends the records that are begun. Unless they have had their effect, they come again. */
+  finish(outcome: WriteOutcome): void {
+    if (outcome === 'APPLIED') {
+      this.processed = this.#begun;
+    } else if (outcome === 'NOT_APPLIED' && this.canRewind) {
+      this.#begun = this.processed;
+      this.rewind();
+    } else {
+      // A new stream begins at the committed offsets.
+      const failure = unavailable('a transaction with its records has failed');
+      this.end(failure);
+      this.stream.cancel(failure);
+    }
+  }
+
+  takeDeletion(report: (deleted: DeletedRecords) => void): void {
+    const [response] = this.responses;
+    const deleted = { topic: response.topic, ...response.deleted! };
+    response.deleted = null;
+    if (!response.records.length) this.#dropFirst();
+    this.#deletions++;
+    report(deleted);
+    this.stream.write({ processedDeletions: this.#deletions });
+  }
+
+  #dropFirst(): void {
+    this.responses.shift();
+    this.#index = 0;
+  }
+
+  answerAssignment(): void {
+    this.#assignments++;
+    this.rewind();
+  }
+
+  seek(target: SeekTarget): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (this.failure) throw withOutcome(this.failure, 'NOT_APPLIED');
+      this.#dueSeeks.push({ target, resolve, reject });
+      this.rewind();
+    });
+  }
+
+  /** Returns the records that are not begun, and tells the node what is paused. */
+  rewind(): void {
+    [this.responses, this.#index] = [[], 0];
+    this.#isRewindDue = this.#sentSeeks !== undefined;
+    if (this.#isRewindDue) return;
+    // One at a time, so that a seek that fails does not fail another one.
+    this.#sentSeeks = this.#dueSeeks.splice(0, 1);
+    this.#isRewindDue = this.#dueSeeks.length > 0;
+    const [paused, seeks] = [this.paused.toApi(this.owned), this.#sentSeeks.map(({ target }) => target)];
+    this.stream.write({ rewind: { kept: this.#begun, keptDeletions: this.#deletions, assignments: this.#assignments, paused, seeks } });
+  }
+
+  end(failure: HoldfastError): void {
+    this.failure ??= failure;
+    this.responses = [];
+    this.#sentSeeks?.forEach((seek) => seek.reject(withOutcome(failure, 'UNKNOWN')));
+    this.#dueSeeks.forEach((seek) => seek.reject(withOutcome(failure, 'NOT_APPLIED')));
+  }
+}

@@ -1,0 +1,118 @@
+import type { MessageResult__Output as MessageResult } from './generated/holdfast/v1/MessageResult';
+import type { Record as ApiRecord, Record__Output } from './generated/holdfast/v1/Record';
+import type { StoredAt__Output } from './generated/holdfast/v1/StoredAt';
+import { fromMillis, recordEncoder, SubjectService, toMillis, toNumber, withRecords } from './api';
+import { AGAIN, BUFFER_BYTES, type Results, SendBuffer } from './buffer';
+import { check } from './checks';
+import { now } from './clock';
+import { type Cluster, GRACE_MS } from './cluster';
+import { fromItem, HoldfastError, isTemporary } from './errors';
+import { type Bytes, encodeWith, headersOf, type ProducerRecord, type ReceivedRecord, toApi } from './records';
+import { wait, type WaitOptions } from './waiting';
+
+export type PublishOptions = Omit<ProducerRecord, 'value' | 'subject'> & WaitOptions;
+
+/** The place of a message in the topic that claims its subject. */
+export interface StoredAt {
+  topic: string;
+  partition: number;
+  /** Absent if the message is scheduled. */
+  offset?: number;
+  appendTime: Date;
+}
+
+export interface PublishResult extends Pick<MessageResult, 'duplicate' | 'scheduleId'> {
+  /** Absent if the subject has no home. */
+  stored?: StoredAt;
+}
+
+const REQUEST_TIMEOUT_MS = 5_000;
+const encoder = recordEncoder('PublishMessagesRequest');
+
+/** A message of a subscription, or a reply. */
+export class Message {
+  readonly subject: string;
+  readonly key: Buffer | null;
+  readonly value: Buffer | null;
+  readonly headers: ReceivedRecord['headers'];
+  /** Empty unless the sender waits for a reply. */
+  readonly replyTo: string;
+  /** Absent for a live message. */
+  readonly stored?: StoredAt;
+  readonly #publisher: Publisher;
+  readonly #eventTime: Record__Output['eventTime'];
+
+  constructor(publisher: Publisher, record: Record__Output, stored?: StoredAt__Output | null, readonly isLastValue = false) {
+    this.subject = record.subject;
+    this.key = record.key ?? null;
+    this.value = record.value ?? null;
+    this.headers = headersOf(record);
+    this.replyTo = record.replyTo;
+    this.stored = storedAt(stored);
+    this.#publisher = publisher;
+    this.#eventTime = record.eventTime;
+  }
+
+  get eventTime(): Date {
+    return new Date(toMillis(this.#eventTime));
+  }
+
+  reply(value: Bytes, options: PublishOptions = {}): Promise<PublishResult> {
+    return this.#publisher.reply(this, value, options);
+  }
+}
+
+/** Publishes the messages of one client in order. It repeats only what has surely had no effect. */
+export class Publisher {
+  readonly #buffer: SendBuffer<PublishResult>;
+
+  constructor(private readonly cluster: Cluster) {
+    this.#buffer = new SendBuffer(cluster, 'subjects', BUFFER_BYTES, (records, deadline) => this.#send(records, deadline));
+  }
+
+  async publish(subject: string, value: Bytes, options: PublishOptions): Promise<PublishResult> {
+    const [record, limits] = this.#split(subject, value, options);
+    if (this.#buffer.isFull) throw new HoldfastError('BUFFER_FULL', 'await earlier calls of publish: 32 MiB of messages have no result yet');
+    const add = (timeoutMs = this.cluster.timeoutMs) =>
+      new Promise<PublishResult>((resolve, reject) => this.#buffer.add(encodeWith(encoder, record), timeoutMs, resolve, reject));
+    return wait('publish', limits, add, GRACE_MS);
+  }
+
+  async reply(request: { replyTo?: string }, value: Bytes, options: PublishOptions): Promise<PublishResult> {
+    if (!request?.replyTo) throw new TypeError('reply only to a message that has replyTo: this one is no request');
+    return this.publish(request.replyTo, value, options);
+  }
+
+  async request(subject: string, value: Bytes, options: PublishOptions): Promise<Message> {
+    const [record, { timeoutMs = REQUEST_TIMEOUT_MS, signal }] = this.#split(subject, value, options);
+    const { reply } = await this.cluster.within('request', { timeoutMs, signal }, ({ deadline }) => {
+      const request = () => ({ record, wait: fromMillis(Math.max(1, deadline - now())) });
+      return this.cluster.call(SubjectService.RequestReply, request, { deadline: deadline + GRACE_MS / 2, attemptMs: Infinity, atMostOnce: true, signal });
+    });
+    return new Message(this, reply!);
+  }
+
+  #split(subject: string, value: Bytes, options: PublishOptions): [ApiRecord, WaitOptions] {
+    check('subject', subject, 'string');
+    check('options', options, 'object');
+    if ('value' in options || 'subject' in options) throw new TypeError('give the subject and the value as arguments, not as options');
+    const { timeoutMs, signal, ...fields } = options;
+    return [toApi({ ...fields, subject, value }, subject, this.cluster.hooks), { timeoutMs, signal }];
+  }
+
+  async #send(records: Uint8Array[], deadline: number): Promise<Results<PublishResult>> {
+    const method = withRecords(SubjectService.PublishMessages, records);
+    const { results } = await this.cluster.call(method, () => ({}), { deadline, attemptMs: Infinity, atMostOnce: true });
+    return results.map(({ error, stored, duplicate, scheduleId }) => {
+      if (!error) return { stored: storedAt(stored), duplicate, scheduleId };
+      const failure = fromItem(error);
+      return isTemporary(failure) && failure.outcome === 'NOT_APPLIED' && now() + failure.retryAfterMs! + GRACE_MS < deadline ? AGAIN : failure;
+    });
+  }
+}
+
+function storedAt(stored?: StoredAt__Output | null): StoredAt | undefined {
+  if (!stored) return undefined;
+  const { topic, partition, offset, appendTime } = stored;
+  return { topic, partition, offset: offset == null ? undefined : toNumber(offset), appendTime: new Date(toMillis(appendTime)) };
+}
