@@ -15,7 +15,8 @@ class NodeClientIT extends PackageTests {
         exportVariables();
         shell.run("export HOLDFAST_BIN=" + folder.resolve("holdfast"));
 
-        assertThat(shell.run("node --test --test-concurrency=3 --test-reporter=tap " + quoted("client/node/test") + "/*.test.mjs"))
+        assertThat(shell.run("node --test --test-concurrency=3 --test-reporter=tap " + quoted("client/node/test")
+                        + "/*.test.mjs"))
                 .containsPattern("# pass [1-9]\\d")
                 .doesNotContain("DeprecationWarning");
     }

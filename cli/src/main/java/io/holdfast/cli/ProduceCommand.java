@@ -13,12 +13,15 @@ import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.WriteOutcome;
+import io.holdfast.record.HeaderNames;
+import io.holdfast.record.RecordHeader;
 import io.holdfast.text.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -247,8 +250,16 @@ final class ProduceCommand implements Callable<Integer> {
         if (producerGroup == null) {
             count(line, producer.send(record), position -> {});
         } else { // a line of JSON can have the time for which its record was once scheduled
-            count(line, producer.prepare(producerGroup, record), this::print);
+            count(line, producer.prepare(producerGroup, withoutDeliveryTime(record)), this::print);
         }
+    }
+
+    private static ProducerRecord withoutDeliveryTime(ProducerRecord record) {
+        List<RecordHeader> others = record.headers().stream()
+                .filter(one -> !one.name().equals(HeaderNames.DELIVER_AT_MS))
+                .toList();
+        return new ProducerRecord(
+                record.topic(), record.partition(), record.key(), record.value(), others, record.timestampMs());
     }
 
     private void print(PreparedRecord prepared) {

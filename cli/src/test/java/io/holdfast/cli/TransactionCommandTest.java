@@ -168,6 +168,16 @@ class TransactionCommandTest {
         assertThat(run(0, "", "consume sales").lines()).containsOnlyOnce("book").doesNotContain("pen");
     }
 
+    @Test
+    void shouldPrepareARecordThatWasOnceScheduled() {
+        run(0, "", "topic create copied --partitions 1");
+        String line = "{\"value\": \"book\", \"deliverAt\": \"2020-01-01T00:00:00Z\"}\n";
+
+        run(0, line, "produce copied --prepare shop --input json");
+
+        assertThat(run(0, "", "schedule list copied --prepared")).contains("book");
+    }
+
     private static String run(int code, String input, String command) {
         CommandRun run =
                 CommandRun.withInput(input.getBytes(UTF_8), (command + " -a " + node.address()).split(" ", -1));
