@@ -171,7 +171,7 @@ class AsyncSubscription(BaseSubscription[AsyncMessage], Asynchronous):
 
 
 class Transaction(BaseTransaction, Blocking):
-    """`with transaction:` commits at the end of the block, or aborts after an exception."""
+    """`with transaction:` commits at the end of the block, or aborts after an exception. `close` aborts."""
 
     commit = blocking(BaseTransaction._commit)
 

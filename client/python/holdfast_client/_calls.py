@@ -8,11 +8,10 @@ from ._api import Message, encode
 from ._checks import Seconds, duration, positive
 from ._cluster import Cluster
 from ._errors import closed_error, raise_item_errors
-from ._link import Effect, Link
+from ._link import GRACE_SECONDS, Effect, Link
 from ._waiting import Background, Steps, within
 
 IDLE_SECONDS = 1  # a call that cannot be repeated tries an older connection first
-_GRACE_SECONDS = 3  # for the attempt that runs at the deadline, whose error says more than a timeout
 
 
 class Caller(Cluster):
@@ -51,6 +50,7 @@ class Caller(Cluster):
             lambda: link.repeat(lambda: attempt(deadline - monotonic()), effect, lambda: monotonic() >= deadline)
         )
         try:
-            return (yield from within(seconds + _GRACE_SECONDS, call.result()))
+            grace = 0.5 if effect == "once" else GRACE_SECONDS  # a request is often part of an answer to a user
+            return (yield from within(seconds + grace, call.result(), "NOT_APPLIED" if effect == "none" else "UNKNOWN"))
         finally:
             deadline = -math.inf  # no further attempt after a cancellation

@@ -2,6 +2,7 @@
 
 import ctypes
 import os
+import sys
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager
 from typing import ClassVar, cast
@@ -26,11 +27,12 @@ _OPTIONS = [
 
 
 class Channel:
-    started_in: ClassVar[int | None] = None  # the process that has started gRPC's threads
+    is_broken_by_fork: ClassVar[bool] = False
+    was_used: ClassVar[bool] = False
     _open: ClassVar[set["Channel"]] = set()
 
     def __init__(self, address: str, certificates: list[bytes] | None) -> None:
-        Channel.started_in = os.getpid()
+        Channel.was_used = True
         self._address, target = address, "dns:///" + address
         if certificates:
             self._channel = grpc.secure_channel(target, grpc.ssl_channel_credentials(*certificates), _OPTIONS)
@@ -50,7 +52,7 @@ class Channel:
                 yield response
 
     def close(self) -> None:
-        if Channel.started_in == os.getpid():
+        if not self.is_broken_by_fork:
             self._open.discard(self)
             self._channel.close()
 
@@ -66,10 +68,12 @@ class Channel:
             raise HoldfastError("UNAVAILABLE", "NOT_APPLIED", f"check the node at {self._address}", 0) from None
 
 
-def _keep_for_ever() -> None:
-    """A child that frees a channel or a stream, even at its exit, hangs or ends the calls of its parent."""
+def _after_fork() -> None:
+    # grpcio loads this module for its first channel, which may be one of another library.
+    Channel.is_broken_by_fork = "grpc._channel" in sys.modules or Channel.was_used
+    # A child that frees a channel or a stream, even at its exit, hangs or ends the calls of its parent.
     ctypes.pythonapi.Py_IncRef(ctypes.py_object(list(Channel._open)))
 
 
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_keep_for_ever)
+    os.register_at_fork(after_in_child=_after_fork)

@@ -4,7 +4,7 @@ import base64
 import os
 import random
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 
 from ._checks import check_functions, duration, positive
@@ -41,7 +41,8 @@ class Cluster:
         stored = read_context(context) if addresses is None and (context or not self._variable("ADDRESS")) else {}
         if addresses is None:
             addresses = stored.get("address") or self._variable("ADDRESS") or "127.0.0.1:7400"
-        self._addresses = _parse(addresses if isinstance(addresses, str) else ",".join(map(str, addresses)))
+        is_list = isinstance(addresses, Iterable) and not isinstance(addresses, str | bytes)
+        self._addresses = _parse(",".join(map(str, addresses)) if is_list else str(addresses))
         self._last_answered = random.randrange(len(self._addresses))
         self._timeout = positive("timeout", duration("timeout", timeout))
         self._is_closed = False

@@ -172,9 +172,8 @@ class BaseConsumer(Member):
         with self._monitor:
             if self._transaction == "open":
                 raise RuntimeError("end the transaction before the loop continues. For several records, use batches")
-            has_leftovers = self._in_hand or self._deletions_in_hand
-            self._transaction, self._in_hand, self._deletions_in_hand = None, 0, 0
-            if has_leftovers and self._membership.can_rewind:
+            leftovers, self._in_hand, self._transaction = self._in_hand, 0, None
+            if leftovers and self._membership.can_rewind:
                 self._rewind()
 
     def _announce_loss(self) -> Steps[None]:
@@ -193,7 +192,7 @@ class BaseConsumer(Member):
         self._announced |= assigned
 
     def _close(self, cause: BaseException | None) -> Steps[None]:
-        if self._is_closing:
+        if self._is_closed:
             return
         self.stop()
         try:

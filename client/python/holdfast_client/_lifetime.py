@@ -6,7 +6,7 @@ import sys
 from functools import cache
 from time import monotonic
 from typing import TypeVar
-from weakref import WeakKeyDictionary
+from weakref import WeakKeyDictionary, ref
 
 from ._checks import Seconds
 from ._cluster import Cluster
@@ -84,12 +84,11 @@ class Part(Closable):
         if self._cluster._is_closed:
             raise closed_error()
         _open[self] = None
+        self._registered = ref(self)  # see closing_when_dropped
         watch_exit(os.getpid())
 
     def _unregister(self) -> None:
-        for part in open_parts(self._cluster):
-            if vars(part) is vars(self):  # see closing_when_dropped
-                _open.pop(part, None)
+        _open.pop(self._registered() or self, None)
 
     def _abort(self) -> None:
         """Ends the background threads without waiting."""
@@ -107,7 +106,7 @@ _open: WeakKeyDictionary[Part, None] = WeakKeyDictionary()
 
 
 def open_parts(cluster: Cluster | None = None) -> list[Part]:
-    return [part for ref in _open.keyrefs() if (part := ref()) and cluster in (None, part._cluster)]
+    return [part for key in _open.keyrefs() if (part := key()) and cluster in (None, part._cluster)]
 
 
 def abandon(part: Part, timeout: float = EXIT_SECONDS) -> None:

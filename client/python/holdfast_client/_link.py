@@ -21,6 +21,8 @@ from ._threads import start_thread
 CONNECT_SECONDS = 5
 SILENCE_SECONDS = 10
 ATTEMPT_SECONDS = 30
+GRACE_SECONDS = 2  # for the attempt that runs at a deadline, whose error says more than a timeout
+_WARNING_SECONDS = 10
 # The outcome of these refusals covers the earlier attempts.
 TRANSACTION_ENDS = ("PRODUCER_FENCED", "TRANSACTION_EXPIRED", "TRANSACTION_NOT_FOUND", "TRANSACTION_NOT_OPEN")
 
@@ -36,6 +38,7 @@ class Link:
             raise closed_error()
         self.closed = threading.Event()
         self.failures = 0  # since the last response
+        self._warned = -math.inf
         self._cluster, self._pid = cluster, os.getpid()
         self._node = cluster._last_answered
         self._channels: dict[int, AnyChannel] = {}
@@ -119,7 +122,8 @@ class Link:
 
     def fail_over(self, error: HoldfastError, node: int | None = None) -> None:
         """Chooses the next node, and pauses."""
-        if self.failures % 60 == 0:
+        if monotonic() > self._warned + _WARNING_SECONDS:
+            self._warned = monotonic()
             log.warning("trying again: %s", error.message)
         self._leave(self._node if node is None else node)
         backoff = 0.03 * 2 ** min(self.failures, 5) * random.uniform(0.5, 1)

@@ -29,7 +29,7 @@ _sockets: WeakSet[socket.socket] = WeakSet()
 
 
 def is_needed() -> bool:
-    return has_greenlets() or Channel.started_in not in (None, os.getpid())
+    return has_greenlets() or Channel.is_broken_by_fork
 
 
 class _Connector:
@@ -43,6 +43,9 @@ class _Connector:
         with far, self._lock:
             try:
                 socket.send_fds(self.socket, [b"+"], [far.fileno()])
+                # Some kernels take a socket for garbage if it is closed here while it is on its way.
+                if not self.socket.recv(1):
+                    raise ConnectionResetError
             except OSError:
                 near.close()
                 raise
@@ -59,6 +62,10 @@ def _socket_pair() -> tuple[socket.socket, socket.socket]:
 
 @cache
 def _subprocess(pid: int) -> _Connector:
+    advice = "start processes with spawn, or use no client before the fork, and do not use gevent"
+    failure = HoldfastError("UNAVAILABLE", "NOT_APPLIED", f"{advice}: cannot run {sys.executable!r} as Python")
+    if getattr(sys, "frozen", False) or not sys.executable:  # the executable of a bundle is the program itself
+        raise failure
     near, far = _socket_pair()
     with far:
         command = [sys.executable, "-c", _START, *map(str, sys.path)]
@@ -68,8 +75,7 @@ def _subprocess(pid: int) -> _Connector:
             )
         except (OSError, subprocess.SubprocessError) as error:
             near.close()
-            advice = "start processes with spawn, or use no client before the fork, and do not use gevent"
-            raise HoldfastError("UNAVAILABLE", "NOT_APPLIED", f"{advice}: cannot run {sys.executable}") from error
+            raise failure from error
     return _Connector(near)
 
 
@@ -161,6 +167,7 @@ def _accept(connector: socket.socket) -> Iterator[socket.socket]:
         while descriptors := socket.recv_fds(connector, 1, 1)[1]:
             accepted = socket.socket(fileno=descriptors[0])
             accepted.setblocking(True)
+            connector.sendall(b"+")
             yield accepted
 
 

@@ -11,9 +11,9 @@ from typing import Any, Generic, TypeVar
 
 from ._checks import Seconds, count, duration
 from ._cluster import Cluster
-from ._errors import HoldfastError, closed_error, with_outcome
+from ._errors import HoldfastError, closed_error, timeout_error, with_outcome
 from ._lifetime import Part, abandon
-from ._link import Link
+from ._link import GRACE_SECONDS, Link
 from ._records import Received
 from ._threads import start_thread
 from ._waiting import Monitor, Steps, T, Wait
@@ -41,7 +41,7 @@ class Receiver(Part, Generic[T]):
         self._inbox: deque[T] = deque()
         self._inbox_bytes = 0  # since the inbox was last empty
         self._responses = 0
-        self._is_stopped = self._is_closing = self._has_ended = False
+        self._is_stopped = self._is_closing = self._is_closed = self._has_ended = False
         self._failure: Exception | None = None
         self._register()
         start_thread("receiver", self._run)
@@ -91,9 +91,12 @@ class Receiver(Part, Generic[T]):
         self._begin_loop()
         is_ready = False
         try:
-            yield Wait(self._monitor, lambda: self._responses or self._has_ended)
+            timeout = self._open_timeout + GRACE_SECONDS
+            yield Wait(self._monitor, lambda: self._responses or self._has_ended, timeout)
             if self._failure:
                 raise self._failure
+            if not self._responses and not self._has_ended:
+                raise timeout_error("check the cluster: no node has answered in time", "NOT_APPLIED")
             is_ready = True
         finally:
             if not is_ready:
@@ -138,7 +141,7 @@ class Receiver(Part, Generic[T]):
         yield Wait(self._monitor, lambda: self._has_ended)
 
     def _abort(self) -> None:
-        self._is_closing = True
+        self._is_closing = self._is_closed = True
         self.stop()
         self._link.close()
         self._unregister()
@@ -146,7 +149,7 @@ class Receiver(Part, Generic[T]):
     def _after_fork(self) -> None:
         """The records stay with the parent."""
         self._monitor, self._inbox, self._failure = Monitor(), deque(), closed_error()
-        self._is_closing = self._has_ended = True
+        self._is_closing = self._is_closed = self._has_ended = True
         self._unregister()
 
 

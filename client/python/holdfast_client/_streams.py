@@ -105,7 +105,7 @@ class RecordStream(Receiver[Record | DeletedRecords]):
             if not self._inbox or isinstance(first := self._inbox[0], Record):
                 return False
             self._inbox.popleft()
-            self._deletions_in_hand = 1
+            self._deletions_in_hand += 1
             self._monitor.notify_all()
         yield from call_back(self._on_deleted, first)
         with self._monitor:

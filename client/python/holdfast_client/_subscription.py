@@ -96,8 +96,8 @@ class BaseSubscription(Receiver[M | Missed]):
     ) -> None:
         """Subscribes to subjects, which can have the wildcards `*` and `>`. One member of a group gets each message."""
         check_functions(self._can_await, on_missed=on_missed)
-        is_live = live or bool(group)
-        if is_live + last_values + (start != "latest") > 1 or (is_live and after):
+        is_live = bool(live or group)
+        if is_live + bool(last_values) + (start != "latest") > 1 or (is_live and after):
             raise ValueError("give only one of live or group, start and last_values. `after` needs stored messages")
         self._request = encode(
             "SubscribeRequest", subjects=subjects, group=group, live=live, message_positions=not is_live

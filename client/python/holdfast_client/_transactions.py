@@ -115,6 +115,11 @@ class BaseTransaction(Closable):
         self._end("APPLIED", None)
 
     def _close(self, cause: BaseException | None) -> Steps[None]:
+        """A `close` may stand in a `finally`, so it never commits."""
+        self._drop(cause)
+        yield from ()
+
+    def _exit(self, cause: BaseException | None) -> Steps[None]:
         if cause is None and self._is_open:
             try:
                 yield from self._commit()
@@ -174,7 +179,12 @@ class BaseTransactions(Part, Generic[X]):
         if not isinstance(source, BaseConsumer | BaseWorker):
             raise TypeError(f"give a consumer or a worker, not a {type(source).__name__}")
         source._begin_loop(count("size", size), idle_timeout)
-        yield from self._call.end()
+        self._check_open()
+        try:
+            yield from self._opening.result()
+        except HoldfastError as error:
+            if not can_continue_after(error):
+                raise
 
         def handle(owner: BaseConsumer | BaseJob, item: object, records: list[Any]) -> Steps[None]:
             transaction = self.begin(owner)

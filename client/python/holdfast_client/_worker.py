@@ -211,13 +211,13 @@ class BaseWorker(Receiver[J]):
                 self._monitor.notify_all()
 
     def _close(self, cause: BaseException | None) -> Steps[None]:
-        if self._is_closing:
+        if self._is_closed:
             return
         try:
             self.stop()
             if cause is None:
-                closer = {_thread_or_task()}
-                yield Wait(self._monitor, lambda: self._in_handler <= closer)
+                self._in_handler.discard(_thread_or_task())  # a handler can close its worker
+                yield Wait(self._monitor, lambda: not self._in_handler)
             self._is_closing = True
             self._settle_rest(cause)
             yield Wait(self._monitor, lambda: self._has_ended, SILENCE_SECONDS)

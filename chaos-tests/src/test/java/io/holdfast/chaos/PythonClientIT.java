@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Installs the wheel of the Python package. Runs its tests and examples on a secured node, and its guide on a plain one. */
@@ -87,6 +88,16 @@ class PythonClientIT extends HealthyCluster {
                 .doesNotContain("Exception in thread");
     }
 
+    /** These tests use the fixtures of the package, which start a node of their own. */
+    @ParameterizedTest
+    @CsvSource({OLDEST + ", web", NEWEST + ", libraries"})
+    void shouldWorkWithOtherPackages(String python, String tests) throws Exception {
+        assumeTrue(shell.start(python + " -c 'import pytest'").process().waitFor() == 0, "needs .ci/install");
+
+        assertThat(shell.run(python + " -B -m pytest -p no:cacheprovider " + quoted("client/python/tests/" + tests)))
+                .containsPattern("= \\d+ passed");
+    }
+
     @Test
     void shouldRunTheExamplesInAContextOfTheCommandLine() throws Exception {
         shell.run("holdfast context add test --address %s --certificates %s"
@@ -100,6 +111,11 @@ class PythonClientIT extends HealthyCluster {
         assertThat(shell.run(OLDEST + " " + quoted("examples/python/orders.py")).lines())
                 .filteredOn(line -> line.matches("customer-\\d order \\d"))
                 .hasSize(10);
+        assertThat(shell.run(OLDEST + " " + quoted("examples/python/three_readers.py"))
+                        .lines())
+                .filteredOn(line -> line.matches("(log|queue|subscriber): b'[1-5]'"))
+                .hasSize(15)
+                .doesNotHaveDuplicates();
     }
 
     @Test
@@ -109,11 +125,24 @@ class PythonClientIT extends HealthyCluster {
                 "needs protoc: apt-get install protobuf-compiler-grpc libprotobuf-dev");
         shell.run(quoted("examples/python/make-stubs.sh") + " app");
         shell.run("export HOLDFAST_ADDRESS=" + PLAIN.address());
-        String program = String.join("\n", find("(?s)```python\n(.*?)```", "docs/guide/python.md"));
-        Files.writeString(folder.resolve("app/guide.py"), "import holdfast.v1.record_pb2\n" + program);
 
-        assertThat(shell.run(OLDEST + " app/guide.py").lines())
-                .containsSubsequence(find("# prints (.*)", "docs/guide/python.md"));
+        assertRuns("docs/guide/python.md", OLDEST, "import holdfast.v1.record_pb2\n");
+    }
+
+    @Test
+    void shouldRunTheAdvancedGuide() throws Exception {
+        assumeTrue(Files.exists(Path.of(NEWEST)), "needs " + NEWEST + ": run .ci/install");
+        Files.createDirectory(folder.resolve("app"));
+        shell.run("export HOLDFAST_ADDRESS=" + PLAIN.address());
+
+        assertRuns("docs/guide/python-advanced.md", NEWEST, "");
+    }
+
+    private void assertRuns(String page, String python, String head) throws Exception {
+        String program = String.join("\n", find("(?s)```python\n(.*?)```", page));
+        Files.writeString(folder.resolve("app/guide.py"), head + program);
+
+        assertThat(shell.run(python + " app/guide.py").lines()).containsSubsequence(find("# prints (.*)", page));
     }
 
     @Test
