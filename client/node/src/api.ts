@@ -1,5 +1,5 @@
 // The calls of the gRPC API, with their types and codecs.
-import { Enum, type Field, type INamespace, Root, Type } from 'protobufjs';
+import { Enum, type Field, type INamespace, Reader, Root, Type } from 'protobufjs';
 import type { Duration__Output as Duration } from './generated/google/protobuf/Duration';
 import type { Record as ApiRecord } from './generated/holdfast/v1/Record';
 import type { ConsumerGroupServiceDefinition } from './generated/holdfast/v1/ConsumerGroupService';
@@ -8,7 +8,9 @@ import type { QueueServiceDefinition } from './generated/holdfast/v1/QueueServic
 import type { RecordServiceDefinition } from './generated/holdfast/v1/RecordService';
 import type { ScheduleServiceDefinition } from './generated/holdfast/v1/ScheduleService';
 import type { SchemaServiceDefinition } from './generated/holdfast/v1/SchemaService';
+import type { SubjectMessage__Output as SubjectMessage } from './generated/holdfast/v1/SubjectMessage';
 import type { SubjectServiceDefinition } from './generated/holdfast/v1/SubjectService';
+import type { SubscribeResponse__Output } from './generated/holdfast/v1/SubscribeResponse';
 import type { TopicServiceDefinition } from './generated/holdfast/v1/TopicService';
 import type { TransactionServiceDefinition } from './generated/holdfast/v1/TransactionService';
 import { SCHEMA } from './generated/schema';
@@ -28,7 +30,7 @@ export const CONVERSIONS = { longs: Number, enums: String, defaults: true };
 
 // Records stay as they are decoded, which saves a copy of each. Their 64-bit fields are then a Long: see toNumber.
 // So does a TransactionRef, whose producer id is too large for a number.
-for (const name of ['Record', 'StoredRecord', 'SubjectMessage', 'TransactionRef']) {
+for (const name of ['Record', 'StoredRecord', 'TransactionRef']) {
   root.lookupType(`holdfast.v1.${name}`).setup().toObject = (message) => message;
 }
 
@@ -55,6 +57,28 @@ export const SchemaService = service('holdfast.v1.SchemaService') as SchemaServi
 export const SubjectService = service('holdfast.v1.SubjectService') as SubjectServiceDefinition;
 export const TopicService = service('holdfast.v1.TopicService') as TopicServiceDefinition;
 export const TransactionService = service('holdfast.v1.TransactionService') as TransactionServiceDefinition;
+
+const [SubscribeResponseType, SubjectMessageType] = ['SubscribeResponse', 'SubjectMessage'].map((name) => root.lookupType(`holdfast.v1.${name}`));
+const MESSAGES_TAG = SubscribeResponseType.fields.messages.id << 3 | 2;
+SubscribeResponseType.remove(SubscribeResponseType.fields.messages);
+
+export type SubscribeResponse = Omit<SubscribeResponse__Output, 'messages'> & { hasMessages: boolean; nextMessage(): SubjectMessage | undefined };
+
+/** Decodes each message only when it is needed. Its objects then die young, which spares the garbage collector most of its work. */
+export const Subscribe = {
+  ...SubjectService.Subscribe,
+  responseDeserialize(bytes: Buffer): SubscribeResponse {
+    const reader = Reader.create(bytes);
+    const findMessage = () => {
+      for (let tag; reader.pos < reader.len; reader.skipType(tag & 7)) if ((tag = reader.uint32()) === MESSAGES_TAG) return true;
+      return false;
+    };
+    const hasMessages = findMessage();
+    reader.pos = 0;
+    const nextMessage = () => (findMessage() ? SubjectMessageType.decode(reader, reader.uint32()) as unknown as SubjectMessage : undefined);
+    return { ...SubjectService.Subscribe.responseDeserialize(bytes), hasMessages, nextMessage };
+  },
+};
 
 /** Encodes a request with only one record. Protobuf merges messages that follow each other. */
 export function recordEncoder(requestType: string): (record: ApiRecord) => Uint8Array {

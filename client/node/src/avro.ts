@@ -19,7 +19,7 @@ export class AvroSerializer<Value = unknown> extends Serializer<Value> {
     const resolver = reader.createResolver(writer);
     return {
       encode(value) {
-        writer.isValid(value, { errorHook: (path, _, type) => refuse(path, type) });
+        writer.isValid(value, { noUndeclaredFields: true, errorHook: (path, _, type) => refuse(path, type) });
         return writer.toBuffer(value);
       },
       decode: (bytes) => reader.fromBuffer(bytes, resolver) as unknown,

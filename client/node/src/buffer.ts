@@ -2,6 +2,7 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import { now } from './clock';
 import { type Cluster, RETRY_DELAY_MS } from './cluster';
 import { HoldfastError } from './errors';
+import { onExit } from './exit';
 import { type Encoded, REQUEST_BYTES } from './records';
 import { Condition } from './waiting';
 
@@ -19,10 +20,6 @@ interface Pending<Result> extends Encoded {
   resolve(result: Result): void;
   reject(error: unknown): void;
 }
-
-/** The buffers that have records. They keep the process alive, but cannot stop `process.exit` or a crash. */
-const unfinished = new Set<{ warnOfExit(): void }>();
-const warnOfExit = () => unfinished.forEach((buffer) => buffer.warnOfExit());
 
 /** The records that have no result yet, oldest first. Records that arrive during a request form the next one. */
 export class SendBuffer<Result> {
@@ -61,14 +58,10 @@ export class SendBuffer<Result> {
     while (this.#records.length && this.#records[0].number < count) await this.#changed.wait();
   }
 
-  warnOfExit(): void {
-    const message = `await client.close() before the process exits: ${this.#records.length} records for ${this.destination} may be lost`;
-    this.cluster.warn(message, undefined, true);
-  }
-
   async #run(): Promise<void> {
     this.cluster.buffers.add(this);
-    if (unfinished.add(this).size === 1) process.on('exit', warnOfExit);
+    const stopWatchingExit = onExit(() => this.cluster.warnAtOnce(
+      `await client.close() before the process exits: ${this.#records.length} records for ${this.destination} may be lost`));
     while (this.#records.length) {
       await nextTurn();
       const batch = this.#nextBatch();
@@ -92,8 +85,7 @@ export class SendBuffer<Result> {
       if (again.length === batch.length) await this.#pause(again[0]);
     }
     this.cluster.buffers.delete(this);
-    unfinished.delete(this);
-    if (!unfinished.size) process.off('exit', warnOfExit);
+    stopWatchingExit();
   }
 
   async #pause({ deadline, timeoutMs }: Pending<Result>): Promise<void> {

@@ -51,16 +51,16 @@ let hasWarnedOfConnections = false;
 
 /** Sends all calls to one node, and moves to the next node when a call fails. */
 export class Cluster {
-  /** What the client must close: the running receivers, and then the buffers with records. */
+  /** What the client must close: the running receivers, and then the buffers with records and the transactions. */
   readonly receivers = new Set<{ close(): Promise<void> }>();
-  readonly buffers = new Set<{ flush(): Promise<void> }>();
+  readonly buffers = new Set<{ flush(): Promise<unknown> }>();
   readonly timeoutMs: number;
   readonly hooks: Hooks;
+  isClosed = false;
   readonly #settings: Settings;
   readonly #connections: Connection[];
   #current: number;
   #outageWarnedAt = -Infinity;
-  #isClosed = false;
 
   constructor(private readonly options: ClientOptions) {
     this.#settings = findSettings(options);
@@ -144,7 +144,7 @@ export class Cluster {
     for (let failures = 0, renewals = 0; ; failures++) {
       const connection = this.#connections[this.#current];
       try {
-        this.checkOpen();
+        if (this.isClosed) throw closed('client');
         const metadata = await this.#login();
         const channel = await connection.open();
         this.#checkConnectionCount();
@@ -200,23 +200,23 @@ export class Cluster {
     this.warn(`share one client, or close each: this process has ${Connection.openCount} open connections`);
   }
 
-  /** @param isExiting no later turn of the event loop will come */
-  warn(message: string, cause?: unknown, isExiting = false): void {
+  warn(message: string, cause?: unknown): void {
+    // An exception of the callback must not disturb the caller.
+    queueMicrotask(() => this.warnAtOnce(message, cause));
+  }
+
+  warnAtOnce(message: string, cause?: unknown): void {
     const warning = new Error(cause === undefined ? message : `${message}: ${messageOf(cause)}`, { cause });
     warning.name = 'HoldfastWarning';
-    const deliver = this.options.onWarning ?? (() => process.emit('warning', warning));
-    // An exception of the callback must not disturb the caller.
-    if (isExiting) deliver(warning);
-    else queueMicrotask(() => deliver(warning));
+    if (this.options.onWarning) this.options.onWarning(warning);
+    else process.emit('warning', warning);
   }
 
-  checkOpen(): void {
-    if (this.#isClosed) throw closed('client');
-  }
-
-  /** Fails all calls. */
-  close(): void {
-    this.#isClosed = true;
-    this.#connections.forEach((connection) => connection.close());
+  /** Ends all retries. With `isForced`, it also fails the attempts in progress. */
+  close(isForced: boolean): void {
+    this.isClosed = true;
+    // These have started during the close, or have not finished within its timeout.
+    this.receivers.forEach((receiver) => void receiver.close().catch((error) => this.warn('a close has failed', error)));
+    this.#connections.forEach((connection) => connection.close(isForced));
   }
 }

@@ -73,6 +73,7 @@ export class Connection {
     if (await new Promise((resolve) => channel.waitForReady(Date.now() + CONNECT_TIMEOUT_MS, resolve))) {
       throw new Error(`no answer of gRPC; ${secureContext ? 'check the port and client.crt' : 'a secured cluster needs certificates'}`);
     }
+    if (this.#isClosed) throw closed('client');
     this.heard();
     this.#checks = setInterval(() => this.#check(channel), CHECK_INTERVAL_MS).unref();
     return channel;
@@ -135,8 +136,9 @@ export class Connection {
     this.#channel = undefined;
   }
 
-  close(): void {
+  close(isForced: boolean): void {
     this.#isClosed = true;
-    this.#fail(closed('client'));
+    if (isForced) this.#fail(closed('client'));
+    else this.#disconnect();
   }
 }

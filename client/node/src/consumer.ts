@@ -69,6 +69,8 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
   #isReading = false;
   #failure?: Error;
   #acknowledgedAt = 0;
+  /** The time of the last unit. After a blocked event loop, its end comes before the failure that it has caused. */
+  #lastUnitMs = 0;
   #leaving?: Promise<void>;
 
   constructor(cluster: Cluster, readonly group: string, private readonly topics: string[], private readonly options: ConsumerOptions) {
@@ -162,7 +164,8 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
   }
 
   readonly #lose = async (failure: HoldfastError): Promise<void> => {
-    const busyMs = this.#unit ? Math.round(performance.now() - this.#unit.begunAt) : 0;
+    const busyMs = Math.round(Math.max(this.#lastUnitMs, this.#unit ? performance.now() - this.#unit.begunAt : 0));
+    this.#lastUnitMs = 0;
     const isSlow = busyMs >= (this.options.processingTimeoutMs ?? PROCESSING_TIMEOUT_MS);
     const remedy = isSlow ? `raise processingTimeoutMs, because a record has taken ${busyMs} ms: ` : '';
     this.cluster.warn(`${remedy}a member of group ${this.group} has lost its partitions, so records can come again`, failure);
@@ -188,7 +191,7 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
           const records = member.take(sizeMax);
           const unit: Unit = this.#unit = { member, response, last: records[records.length - 1], begunAt: performance.now() };
           yield pick(records);
-          this.#unit = undefined;
+          [this.#unit, this.#lastUnitMs] = [undefined, member.failure ? 0 : performance.now() - unit.begunAt];
           member.finish(unit.outcome ? await unit.outcome : 'APPLIED');
           if (member.responses[0] !== response || performance.now() - this.#acknowledgedAt > ACKNOWLEDGE_INTERVAL_MS) await this.#acknowledge();
         }

@@ -75,7 +75,7 @@ export class Client implements AsyncDisposable {
   }
 
   /** Stores a message in the topic that claims its subject, if there is one, and sends it to the subscribers. */
-  publish(subject: string, value: Bytes, options: PublishOptions = {}): Promise<PublishResult> {
+  publish(subject: string, value: Bytes, options?: PublishOptions): Promise<PublishResult> {
     return this.#publisher.publish(subject, value, options);
   }
 
@@ -125,13 +125,15 @@ export class Client implements AsyncDisposable {
   /** Closes all that receives records. Then it flushes what their handlers may have sent. After a timeout, unfinished calls fail with CLOSED. */
   async close(options: WaitOptions = {}): Promise<void> {
     const { receivers, buffers } = this.#cluster;
-    let hasBegun = false;
+    let isWaiting = false;
     await wait('close', options, async () => {
-      hasBegun = true;
+      isWaiting = true;
       const closings = await Promise.allSettled([...receivers].map((receiver) => receiver.close()));
-      await Promise.all([...buffers].map((buffer) => buffer.flush()));
+      await Promise.allSettled([...buffers].map((buffer) => buffer.flush()));
+      isWaiting = false;
+      this.#cluster.close(false);
       for (const closing of closings) if (closing.status === 'rejected') throw closing.reason;
-    }).finally(() => hasBegun && this.#cluster.close());
+    }).finally(() => isWaiting && this.#cluster.close(true));
   }
 
   [Symbol.asyncDispose](): Promise<void> {

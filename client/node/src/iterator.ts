@@ -32,8 +32,10 @@ function watched<Item>(step: Step<Item>, result: IteratorResult<Item, void>): It
  * the program never sees. The following `next()` returns that record.
  *
  * @param stop ends a `next()` that waits, because a generator queues `return()` behind it
+ * @param takeReady returns the next item if it has arrived, which is faster than a step of the generator
  */
-export function raceable<Item>(source: AsyncGenerator<Item, void>, stop: () => void): AsyncGenerator<Item, void> {
+export function raceable<Item>(source: AsyncGenerator<Item, void>, stop: () => void, takeReady?: () => Item | undefined):
+AsyncGenerator<Item, void> {
   const [next, end] = [source.next.bind(source), source.return.bind(source)];
   let last: Step<Item> | undefined;
 
@@ -44,6 +46,8 @@ export function raceable<Item>(source: AsyncGenerator<Item, void>, stop: () => v
   }
 
   source.next = () => {
+    const value = last && !last.isRaced ? takeReady?.() : undefined;
+    if (value) return Promise.resolve({ value, done: false });
     const result = last?.isRaced ? after(last) : next();
     const step: Step<Item> = new Step((resolve, reject) => void result.then((item) => resolve(step.isRaced ? watched(step, item) : item), reject));
     return last = step;

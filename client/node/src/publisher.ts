@@ -3,11 +3,11 @@ import type { Record as ApiRecord, Record__Output } from './generated/holdfast/v
 import type { StoredAt__Output } from './generated/holdfast/v1/StoredAt';
 import { fromMillis, recordEncoder, SubjectService, toMillis, toNumber, withRecords } from './api';
 import { AGAIN, BUFFER_BYTES, type Results, SendBuffer } from './buffer';
-import { check } from './checks';
+import { check, checkNames } from './checks';
 import { now } from './clock';
 import { type Cluster, GRACE_MS } from './cluster';
 import { fromItem, HoldfastError, isTemporary } from './errors';
-import { type Bytes, encodeWith, headersOf, type ProducerRecord, type ReceivedRecord, toApi } from './records';
+import { type Bytes, encodeWith, headersOf, type ProducerRecord, type ReceivedRecord, RECORD_FIELDS, toApi } from './records';
 import { wait, type WaitOptions } from './waiting';
 
 export type PublishOptions = Omit<ProducerRecord, 'value' | 'subject'> & WaitOptions;
@@ -27,6 +27,8 @@ export interface PublishResult extends Pick<MessageResult, 'duplicate' | 'schedu
 }
 
 const REQUEST_TIMEOUT_MS = 5_000;
+const FIELDS = [...RECORD_FIELDS, 'timeoutMs', 'signal'];
+const OPTIONS = FIELDS.filter((name) => name !== 'subject' && name !== 'value');
 const encoder = recordEncoder('PublishMessagesRequest');
 
 /** A message of a subscription, or a reply. */
@@ -70,12 +72,12 @@ export class Publisher {
     this.#buffer = new SendBuffer(cluster, 'subjects', BUFFER_BYTES, (records, deadline) => this.#send(records, deadline));
   }
 
-  async publish(subject: string, value: Bytes, options: PublishOptions): Promise<PublishResult> {
-    const [record, limits] = this.#split(subject, value, options);
-    if (this.#buffer.isFull) throw new HoldfastError('BUFFER_FULL', 'await earlier calls of publish: 32 MiB of messages have no result yet');
-    const add = (timeoutMs = this.cluster.timeoutMs) =>
-      new Promise<PublishResult>((resolve, reject) => this.#buffer.add(encodeWith(encoder, record), timeoutMs, resolve, reject));
-    return wait('publish', limits, add, GRACE_MS);
+  publish(subject: string, value: Bytes, options?: PublishOptions): Promise<PublishResult> {
+    const add = (timeoutMs = this.cluster.timeoutMs) => new Promise<PublishResult>((resolve, reject) => {
+      if (this.#buffer.isFull) throw new HoldfastError('BUFFER_FULL', 'await earlier calls of publish: 32 MiB of messages have no result yet');
+      this.#buffer.add(encodeWith(encoder, this.#toApi(subject, value, options)), timeoutMs, resolve, reject);
+    });
+    return options?.timeoutMs === undefined && !options?.signal ? add() : wait('publish', { timeoutMs: options.timeoutMs, signal: options.signal }, add, GRACE_MS);
   }
 
   async reply(request: { replyTo?: string }, value: Bytes, options: PublishOptions): Promise<PublishResult> {
@@ -84,7 +86,8 @@ export class Publisher {
   }
 
   async request(subject: string, value: Bytes, options: PublishOptions): Promise<Message> {
-    const [record, { timeoutMs = REQUEST_TIMEOUT_MS, signal }] = this.#split(subject, value, options);
+    const record = this.#toApi(subject, value, options);
+    const { timeoutMs = REQUEST_TIMEOUT_MS, signal } = options;
     const { reply } = await this.cluster.within('request', { timeoutMs, signal }, ({ deadline }) => {
       const request = () => ({ record, wait: fromMillis(Math.max(1, deadline - now())) });
       return this.cluster.call(SubjectService.RequestReply, request, { deadline: deadline + GRACE_MS / 2, attemptMs: Infinity, atMostOnce: true, signal });
@@ -92,12 +95,10 @@ export class Publisher {
     return new Message(this, reply!);
   }
 
-  #split(subject: string, value: Bytes, options: PublishOptions): [ApiRecord, WaitOptions] {
+  #toApi(subject: string, value: Bytes, options?: PublishOptions): ApiRecord {
     check('subject', subject, 'string');
-    check('options', options, 'object');
-    if ('value' in options || 'subject' in options) throw new TypeError('give the subject and the value as arguments, not as options');
-    const { timeoutMs, signal, ...fields } = options;
-    return [toApi({ ...fields, subject, value }, subject, this.cluster.hooks), { timeoutMs, signal }];
+    if (options !== undefined) checkNames(options, OPTIONS);
+    return toApi({ ...options, subject, value }, subject, this.cluster.hooks, FIELDS);
   }
 
   async #send(records: Uint8Array[], deadline: number): Promise<Results<PublishResult>> {

@@ -71,7 +71,7 @@ export function runHandler<Result>({ aroundHandler }: Hooks, received: Received,
   return aroundHandler ? aroundHandler(received, handle) : handle();
 }
 
-const FIELDS = ['key', 'value', 'headers', 'eventTime', 'deliverAt', 'delayMs', 'ttlMs', 'priority', 'messageId', 'subject', 'replyTo'];
+export const RECORD_FIELDS = ['key', 'value', 'headers', 'eventTime', 'deliverAt', 'delayMs', 'ttlMs', 'priority', 'messageId', 'subject', 'replyTo'];
 const DELAY_MAX_MS = 366 * 86_400_000;
 /** For the objects of each record and header. It also keeps their number in a request below the limits of the API. */
 const OVERHEAD_BYTES = 256;
@@ -88,10 +88,10 @@ export function encodeWith(encoder: (record: ApiRecord) => Uint8Array, record: A
   return { encoded, bytes: encoded.length + OVERHEAD_BYTES * (1 + (record.headers?.length ?? 0)) };
 }
 
-export function toApi(record: ProducerRecord, destination: string, { onSend }: Hooks): ApiRecord {
-  checkNames(record, FIELDS);
+export function toApi(record: ProducerRecord, destination: string, { onSend }: Hooks, names = RECORD_FIELDS): ApiRecord {
+  checkNames(record, names);
   const { ttlMs, priority } = record;
-  const headers = headerPairs(record.headers ?? []);
+  const headers = record.headers == null ? [] : headerPairs(record.headers);
   onSend?.(headers, destination);
   const [deliverAt, delayMs] = [checkDeliverAt(record.deliverAt), checkMillis('delayMs', record.delayMs, 0, DELAY_MAX_MS)];
   if (deliverAt !== undefined && delayMs !== undefined) throw new TypeError('give deliverAt or delayMs, not both');
@@ -131,7 +131,8 @@ function bytes(name: string, data?: Bytes): Uint8Array | undefined {
 }
 
 /** Replaces half of a surrogate pair, which is not valid UTF-8 and would fail the whole request. */
-export const text = (name: string, data?: string): string | undefined => bytes(name, data)?.toString();
+export const text = (name: string, data?: string): string | undefined =>
+  (typeof data === 'string' ? data.toWellFormed() : bytes(name, data)?.toString());
 
 export const headersOf = ({ headers }: Record__Output): ReceivedRecord['headers'] =>
   headers.map((header) => [header.name, header.noValue ? null : Buffer.from(header.value)]);

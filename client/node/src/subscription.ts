@@ -1,6 +1,5 @@
 import type { SubscribeRequest } from './generated/holdfast/v1/SubscribeRequest';
-import type { SubscribeResponse__Output as SubscribeResponse } from './generated/holdfast/v1/SubscribeResponse';
-import { SubjectService } from './api';
+import { Subscribe, type SubscribeResponse } from './api';
 import { checkOptions } from './checks';
 import type { Cluster } from './cluster';
 import { raceable } from './iterator';
@@ -8,6 +7,7 @@ import { Message, type Publisher } from './publisher';
 import { Receiver } from './receiver';
 import { type DeletedRecords, type Start, startAt } from './records';
 import type { Stream } from './stream';
+import { onAbort } from './waiting';
 
 /** Messages that a subscription has not got. After a reconnect, their number is not known. */
 export type Missed = { kind: 'dropped'; count: number } | { kind: 'reconnected' } | ({ kind: 'deleted' } & DeletedRecords);
@@ -35,7 +35,7 @@ export interface SubscribeOptions {
 export class Subscription extends Receiver implements AsyncIterable<Message> {
   readonly #request: SubscribeRequest;
   #responses!: AsyncGenerator<[SubscribeResponse, Stream<SubscribeRequest, SubscribeResponse>], void>;
-  #first?: SubscribeResponse;
+  #response?: SubscribeResponse;
   #stream?: { cancel(): void };
   #position?: string;
 
@@ -68,7 +68,7 @@ export class Subscription extends Receiver implements AsyncIterable<Message> {
   }
 
   [Symbol.asyncIterator](): AsyncGenerator<Message, void> {
-    return raceable(this.#read(), this.stop);
+    return raceable(this.#read(), this.stop, this.#take);
   }
 
   async #open(deadline: number): Promise<void> {
@@ -76,38 +76,45 @@ export class Subscription extends Receiver implements AsyncIterable<Message> {
     const begin = lastValues ? { lastValues } : start === undefined ? {} : { start: startAt(start) };
     const request = () => ({ ...this.#request, ...(this.#position ? { after: this.#position } : begin) });
     this.register();
-    this.#responses = this.cluster.stream(SubjectService.Subscribe, request, { signal: this.stopped, deadline });
-    this.#first = await this.#next();
-    if (!this.#first?.messages.length && !this.#first?.missed.length) this.#position = this.#first?.position || this.#position;
+    this.#responses = this.cluster.stream(Subscribe, request, { signal: this.stopped, deadline });
+    await this.#receive();
     // A subscription that is stopped before its loop must not keep the process alive.
-    this.stopped.addEventListener('abort', () => this.finish());
+    onAbort(this.stopped, () => {
+      this.finish();
+      this.end();
+    });
   }
 
-  async #next(): Promise<SubscribeResponse | undefined> {
+  async #receive(): Promise<void> {
     const { done, value } = await this.#responses.next();
-    if (done) return undefined;
+    if (done) return this.stop();
     const [response, stream] = value;
     if (this.#stream && stream !== this.#stream) this.#report({ kind: 'reconnected' }, 'has reconnected, and may have missed live messages');
     this.#stream = stream;
-    return response;
+    this.#reportGaps(response);
+    this.#response = response;
+    if (!response.hasMessages) this.#take();
   }
 
   async *#read(): AsyncGenerator<Message, void> {
     this.begin();
     try {
-      for (let response = this.#first; response; response = await this.#next()) {
-        this.#reportGaps(response);
-        for (const { record, stored, lastValue, position } of response.messages) {
-          if (this.stopped.aborted) return;
-          if (position) this.#position = position;
-          yield new Message(this.publisher, record!, stored, lastValue);
-        }
-        if (response.position) this.#position = response.position;
+      while (!this.stopped.aborted) {
+        const message = this.#take();
+        if (message) yield message;
+        else await this.#receive();
       }
     } finally {
       await this.close();
     }
   }
+
+  readonly #take = (): Message | undefined => {
+    if (this.stopped.aborted) return undefined;
+    const message = this.#response?.nextMessage();
+    this.#position = (message ?? this.#response)?.position || this.#position;
+    return message && new Message(this.publisher, message.record!, message.stored, message.lastValue);
+  };
 
   #reportGaps({ dropped, missed }: SubscribeResponse): void {
     if (dropped) this.#report({ kind: 'dropped', count: dropped }, `is too slow, and has missed ${dropped} live messages`);

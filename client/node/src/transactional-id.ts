@@ -48,7 +48,10 @@ export class TransactionalId {
   commit(requests: Publish[], input?: Input): Promise<HoldfastError | undefined> {
     if (!requests.length && !input) return Promise.resolve(undefined);
     const run = () => this.#run(requests, input);
-    return this.#lastCommit = this.#lastCommit.then(run, run);
+    const committing = this.#lastCommit = this.#lastCommit.then(run, run);
+    const work = { flush: () => committing };
+    this.cluster.buffers.add(work);
+    return committing.finally(() => this.cluster.buffers.delete(work));
   }
 
   async #run(requests: Publish[], input?: Input): Promise<HoldfastError | undefined> {

@@ -136,5 +136,7 @@ class Draft implements Transaction {
 }
 
 function canContinueAfter(failure: HoldfastError): boolean {
-  return isTemporary(failure) || failure.reason.startsWith('TRANSACTION_') || hasReason(failure, 'OWNERSHIP_LOST', 'MEMBER_FENCED', 'LEASE_LOST');
+  // After CLOSED, the source has stopped.
+  return isTemporary(failure) || failure.reason.startsWith('TRANSACTION_')
+    || hasReason(failure, 'OWNERSHIP_LOST', 'MEMBER_FENCED', 'LEASE_LOST', 'CLOSED');
 }

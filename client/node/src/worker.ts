@@ -5,8 +5,9 @@ import type { QueueConfig } from './generated/holdfast/v1/QueueConfig';
 import type { Settlement } from './generated/holdfast/v1/Settlement';
 import { checkMessage, fromMillis, QueueService } from './api';
 import { check, checkInteger, checkMillis, checkOptions } from './checks';
-import { after, blockedMs } from './clock';
+import { blockedMs } from './clock';
 import type { Cluster } from './cluster';
+import { onExit } from './exit';
 import { type Delivery, Job } from './job';
 import { PrefetchWindow } from './prefetch';
 import { Receiver } from './receiver';
@@ -82,7 +83,9 @@ export class Worker extends Receiver {
     if (arguments.length > 1) throw new TypeError('give options such as concurrency to client.worker(), not to run()');
     this.begin();
     this.#isRunning = true;
-    const ticker = setInterval(() => this.#tick(), TICK_MS);
+    // A handler that hangs must not keep the process alive after the client is closed.
+    const ticker = setInterval(() => (this.cluster.isClosed ? ticker.unref() : this.#tick()), TICK_MS);
+    const stopWatchingExit = onExit(() => this.#warnOfExit());
     try {
       while (!this.stopped.aborted) {
         if (this.#isPollDue) await this.#poll(handler);
@@ -95,6 +98,7 @@ export class Worker extends Receiver {
       this.#releaseWaiting();
       while (this.#loops || this.#settling) await this.#changed.wait();
       clearInterval(ticker);
+      stopWatchingExit();
       this.#isRunning = false;
       this.end();
       this.#changed.notify();
@@ -102,10 +106,10 @@ export class Worker extends Receiver {
   }
 
   protected async finish(): Promise<void> {
-    const stopTimer = after(CLOSE_USUAL_MAX_MS, () => this.cluster.warn(
-      `close() still waits for ${this.#running.size} handlers of group ${this.group}; a handler itself must call stop() instead`));
+    const warning = () => `close() still waits for ${this.#running.size} handlers of group ${this.group}; a handler must call stop() instead`;
+    const timer = setTimeout(() => this.cluster.warn(warning()), CLOSE_USUAL_MAX_MS).unref();
     while (this.#isRunning) await this.#changed.wait();
-    stopTimer();
+    clearTimeout(timer);
   }
 
   get #isPollDue(): boolean {
@@ -175,6 +179,11 @@ export class Worker extends Receiver {
       this.#settling--;
       this.#changed.notify();
     });
+  }
+
+  #warnOfExit(): void {
+    const count = this.#waiting.length + this.#running.size + this.#settling;
+    if (count) this.cluster.warnAtOnce(`await client.close() before the process exits: ${count} jobs of group ${this.group} can come again`);
   }
 
   readonly #report = (error: unknown, delivery: Delivery): void => {

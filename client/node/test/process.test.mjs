@@ -31,6 +31,8 @@ describe('a program', { concurrency: true }, () => {
   test('is told of records that it loses', async (t) => {
     assert.match(await outputOf(program(t, "client.producer('t').send({}); client.publish('s', ''); process.exit();")),
       /1 records for topic t may be lost.*1 records for subjects may be lost/s);
+    const { topic } = await newTopic(t, ['job']);
+    assert.match(await outputOf(program(t, `client.worker('${topic}', 'g').run(() => process.exit());`)), /1 jobs of group g can come again/);
     assert.match(await outputOf(program(t, "client.producer('missing').send({});"), 1), /TOPIC_NOT_FOUND/);
   });
 
@@ -61,6 +63,22 @@ describe('a program', { concurrency: true }, () => {
       }`;
 
     assert.equal(await outputOf(program(t, code)), '0\n1\n');
+  });
+
+  test('is told if a blocked event loop has cost a partition', async (t) => {
+    const { topic } = await newTopic(t, numbers(1));
+    const code = `const consumer = client.consumer('${topic}', '${topic}', { processingTimeoutMs: 1000, onLost: () => consumer.stop() });
+      for await (const record of consumer) block(6000);`;
+
+    assert.match(await outputOf(program(t, code)), /raise processingTimeoutMs/);
+  });
+
+  test('ends after the timeout of close, although a handler hangs', async (t) => {
+    const { topic } = await newTopic(t, ['job']);
+    const code = `await new Promise((begun) => client.worker('${topic}', 'g').run(() => new Promise(() => begun())));
+      await client.close({ timeoutMs: 10 }).catch(({ reason }) => console.log(reason));`;
+
+    assert.match(await outputOf(program(t, code)), /DEADLINE_EXPIRED/);
   });
 
   test('is told if a blocked event loop has cost a lease, and begins no job without one', async (t) => {
