@@ -41,7 +41,7 @@ type Consumer struct {
 }
 
 // batchHandler processes records that are acknowledged together. The context ends if the membership is lost.
-type batchHandler func(ctx context.Context, memberID string, records []Received) error
+type batchHandler func(ctx context.Context, records []Received) error
 
 // rejoin is the error of a batchHandler that needs its records again.
 type rejoin struct{ error }
@@ -70,7 +70,7 @@ func (c *Consumer) Run(ctx context.Context, handler func(context.Context, Receiv
 	if handler == nil {
 		return errNoHandler
 	}
-	return c.run(ctx, 1, func(ctx context.Context, _ string, records []Received) error {
+	return c.run(ctx, 1, func(ctx context.Context, records []Received) error {
 		return c.client.handleRecord(ctx, records[0], handler)
 	})
 }

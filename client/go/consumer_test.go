@@ -3,7 +3,10 @@ package holdfast
 import (
 	"context"
 	"fmt"
+	"net"
 	"testing"
+
+	"google.golang.org/grpc"
 
 	pb "holdfast.invalid/client/holdfastv1"
 )
@@ -119,4 +122,46 @@ func TestCloseOfTheClientEndsItsReceivers(t *testing.T) {
 	for _, receiver := range receivers {
 		expect(t, receiver.result(t).(*Error).Message, "the client is closed")
 	}
+}
+
+// oldNode answers Consume as version 0.3 does, with one record.
+type oldNode struct {
+	pb.UnimplementedRecordServiceServer
+}
+
+func (oldNode) Consume(stream pb.RecordService_ConsumeServer) error {
+	_ = stream.Send(&pb.ConsumeResponse{MemberId: "m"})
+	_ = stream.Send(&pb.ConsumeResponse{Topic: "t", Records: []*pb.StoredRecord{{Record: &pb.Record{}}}})
+	for {
+		if request, err := stream.Recv(); err != nil {
+			return nil
+		} else if request.GetRewind() != nil {
+			return fmt.Errorf("unknown request")
+		}
+	}
+}
+
+func TestOldNodeServesOnlyPlainConsumers(t *testing.T) {
+	listener, server := must(net.Listen("tcp", "127.0.0.1:0")), grpc.NewServer()
+	pb.RegisterRecordServiceServer(server, oldNode{})
+	start(func() error { return server.Serve(listener) })
+	defer server.Stop()
+	client, reports := reporting(t, Config{Addresses: listener.Addr().String(), IgnoreEnvironment: true})
+	consumer := client.NewConsumer(joining("t"))
+	ctx, stop := limited(t)
+	var failures []error
+
+	check(t, consumer.Run(ctx, func(ctx context.Context, _ Received) error {
+		failures = append(failures, consumer.Pause(), consumer.Seek(ctx))
+		stop()
+		return nil
+	}))
+	consumer.OnAssigned = func([]Partition) {}
+	failures = append(failures, consumer.Run(background, onValue(ignore).function()))
+	_, err := client.Prepare(background, "t", "g", &pb.Record{})
+
+	for _, err := range append(failures, err) {
+		expect(t, HasReason(err, "UNIMPLEMENTED"), "true")
+	}
+	expect(t, []any{len(failures), reports.all()}, "[3 []]")
 }

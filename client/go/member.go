@@ -133,7 +133,7 @@ func (m *member) serve(ctx context.Context, recordsMax int, handler batchHandler
 			err = m.handleDeletion()
 		default:
 			records := m.take(recordsMax)
-			if m.unlocked(func() { err = handler(m.ctx, m.id, records) }); err == nil {
+			if m.unlocked(func() { err = m.handle(ctx, records, handler) }); err == nil {
 				m.processed += uint64(len(records))
 			}
 		}

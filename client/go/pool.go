@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"runtime/debug"
+	"sync/atomic"
 	"time"
 
 	pb "holdfast.invalid/client/holdfastv1"
@@ -25,11 +26,12 @@ type pool struct {
 	client      *Client
 	poll        *pb.PollRequest
 	concurrency int
-	work        func(*job) *pb.Settlement
+	handler     func(context.Context, *pb.Delivery) error
 	settlements *batcher[settlement, *pb.SettleResult]
 	// ctx ends when the worker stops. settling ends when the last settlements have had their time.
 	ctx, settling     context.Context
 	stop, endSettling func()
+	fatal             atomic.Pointer[Error] // of a transaction, which has stopped the worker
 
 	monitor
 	ready       []*job
@@ -40,8 +42,8 @@ type pool struct {
 	handlerTime time.Duration // a moving average
 }
 
-func newPool(ctx context.Context, w *Worker, work func(*job) *pb.Settlement) *pool {
-	p := &pool{client: w.client, poll: w.poll, concurrency: w.Concurrency, work: work, settlements: newSettler(w.client, w.poll)}
+func newPool(ctx context.Context, w *Worker, handler func(context.Context, *pb.Delivery) error) *pool {
+	p := &pool{client: w.client, poll: w.poll, concurrency: w.Concurrency, handler: handler, settlements: newSettler(w.client, w.poll)}
 	if p.concurrency == 0 {
 		p.concurrency = 1
 	}
@@ -118,11 +120,17 @@ func (p *pool) dispatch() {
 }
 
 func (p *pool) run(j *job) {
-	var result *pb.Settlement
-	began, hasReturned := time.Now(), false
+	var err error
+	began, hasReturned, in := time.Now(), false, &input{receiver: p.ctx, finish: j.accept}
 	defer func() {
 		if cause := recover(); !hasReturned { // after a panic or runtime.Goexit
-			result = j.settlementAfter(fmt.Errorf("the handler has panicked: %v\n%s", cause, debug.Stack()))
+			err = fmt.Errorf("the handler has panicked: %v\n%s", cause, debug.Stack())
+		}
+		var result *pb.Settlement
+		if outcome := in.outcome(); outcome != nil {
+			result = j.settlementAfterTransaction(outcome, err)
+		} else {
+			result = j.settlementAfter(err)
 		}
 		p.Lock()
 		defer p.Unlock()
@@ -131,7 +139,9 @@ func (p *pool) run(j *job) {
 		p.settle(j, result)
 		p.dispatch()
 	}()
-	result, hasReturned = p.work(j), true
+	err = p.client.handle(context.WithValue(j.leased, inputKey{}, in), p.poll.Topic, j.delivery.Record.GetRecord(),
+		func(ctx context.Context) error { return p.handler(ctx, j.delivery) })
+	hasReturned = true
 }
 
 func (p *pool) resize(handlerTime time.Duration) {

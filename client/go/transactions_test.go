@@ -121,6 +121,39 @@ func TestProcessJobsCountsEachJobOnce(t *testing.T) {
 	expect(t, []any{(&list{texts: stored(client, results)}).sorted(), queueOf(client, topic).Ready}, "[[a fails large lost] 1]")
 }
 
+func TestInputComesAgainIfItsHandlerIgnoresAnAbort(t *testing.T) {
+	client, topic := newTopic(t, "a", "b")
+	results := topic + "-results"
+	check(t, client.EnsureTopic(background, results, nil))
+	transactions := openTransactions(client, topic)
+	receive := func(run func(context.Context, func(context.Context, *pb.Record) error) error) {
+		ctx, stop := limited(t)
+		calls := 0
+		check(t, run(ctx, func(ctx context.Context, record *pb.Record) error {
+			_ = transactions.RunWithInput(ctx, func(transaction *Transaction) error {
+				if calls++; calls == 1 {
+					return io.EOF
+				} else if calls == 3 {
+					stop()
+				}
+				return transaction.Send(ctx, results, record)
+			})
+			expect(t, HasReason(transactions.RunWithInput(ctx, func(*Transaction) error { return nil }), "INVALID_REQUEST"), "true")
+			return nil
+		}))
+	}
+
+	receive(func(ctx context.Context, handle func(context.Context, *pb.Record) error) error {
+		return client.NewConsumer(joining(topic)).Run(ctx, func(ctx context.Context, record Received) error { return handle(ctx, record.Record) })
+	})
+	receive(func(ctx context.Context, handle func(context.Context, *pb.Record) error) error {
+		return client.Work(ctx, polling(topic), func(ctx context.Context, job *pb.Delivery) error { return handle(ctx, job.Record.Record) })
+	})
+
+	await(t, "the results", func() bool { return len(stored(client, results)) >= 4 })
+	expect(t, (&list{texts: stored(client, results)}).sorted(), "[a a b b]")
+}
+
 func openTransactions(client *Client, id string) *Transactions {
 	return must(client.OpenTransactions(background, &pb.OpenTransactionalIdRequest{Id: id}))
 }

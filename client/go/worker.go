@@ -64,14 +64,7 @@ func (c *Client) NewWorker(request *pb.PollRequest) *Worker {
 func (w *Worker) Run(ctx context.Context, handler func(context.Context, *pb.Delivery) error) error {
 	if handler == nil {
 		return errNoHandler
-	}
-	return w.run(ctx, func(j *job) *pb.Settlement {
-		return j.settlementAfter(j.handle(handler))
-	})
-}
-
-func (w *Worker) run(ctx context.Context, work func(*job) *pb.Settlement) error {
-	if w.Concurrency < 0 || w.Concurrency > concurrencyMax {
+	} else if w.Concurrency < 0 || w.Concurrency > concurrencyMax {
 		return invalid("choose a Concurrency from 1 to %d instead of %d", concurrencyMax, w.Concurrency)
 	}
 	request := clone(w.poll)
@@ -80,11 +73,10 @@ func (w *Worker) run(ctx context.Context, work func(*job) *pb.Settlement) error 
 	if request.Member == "" {
 		request.Member = fmt.Sprintf("go-%d-%s", os.Getpid(), randomID())
 	}
-	jobs := newPool(ctx, w, work)
-	defer jobs.close()
-	polling, cancel := linger(ctx, w.client.stopTimeout())
+	jobs := newPool(ctx, w, handler)
+	polling, cancel := linger(jobs.ctx, w.client.stopTimeout())
 	defer cancel()
-	return w.client.keepOpen(ctx, func(node link, opened func()) error {
+	err := w.client.keepOpen(jobs.ctx, func(node link, opened func()) error {
 		for {
 			if request.RecordsMax = uint32(jobs.awaitRoom()); request.RecordsMax == 0 {
 				return nil
@@ -98,12 +90,10 @@ func (w *Worker) run(ctx context.Context, work func(*job) *pb.Settlement) error 
 			jobs.add(response.Deliveries)
 		}
 	})
-}
-
-func (j *job) handle(handler func(context.Context, *pb.Delivery) error) error {
-	return j.pool.client.handle(j.leased, j.pool.poll.Topic, j.delivery.Record.GetRecord(), func(ctx context.Context) error {
-		return handler(ctx, j.delivery)
-	})
+	if jobs.close(); err != nil {
+		return err
+	}
+	return jobs.fatal.Load().orNil()
 }
 
 // settlementAfter returns nil if the job needs none.
