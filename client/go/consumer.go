@@ -18,7 +18,7 @@ type Partition struct {
 }
 
 // Consumer is a member of a consumer group. Set its fields before Run. The callbacks run in the goroutine of Run, between
-// records. Callbacks, handlers and other goroutines can call Pause, Resume, Seek and Lag.
+// records. Callbacks, handlers and other goroutines can call the methods.
 type Consumer struct {
 	// OnAssigned gets new partitions, before their first record.
 	OnAssigned func([]Partition)
@@ -81,12 +81,18 @@ func (c *Consumer) run(ctx context.Context, recordsMax int, handler batchHandler
 	}
 	defer c.setRunning(false)
 	var handlerErr error
+	hasJoined := false
 	err := c.client.keepOpen(ctx, func(node link, opened func()) error {
 		m, err := c.join(ctx, node)
-		if err != nil {
+		if err == errNoAssignments && hasJoined { // during an upgrade, another node can be newer
+			failure := *errNoAssignments
+			failure.canRetry = true
+			return &failure
+		} else if err != nil {
 			return err
 		}
 		defer m.leave() // also after a panic
+		hasJoined = true
 		opened()
 		err = m.serve(ctx, recordsMax, handler)
 		var again rejoin
@@ -112,31 +118,38 @@ func (c *Consumer) setRunning(isRunning bool) (hasChanged bool) {
 	return hasChanged
 }
 
-// Pause stops the records of these partitions, or without arguments of all. The member keeps the partitions.
-func (c *Consumer) Pause(partitions ...Partition) error {
+// Pause stops the records of these partitions, also after a reconnect. The member keeps the partitions.
+func (c *Consumer) Pause(partitions []Partition) error {
 	return c.changePaused(func() {
-		c.isAllPaused = c.isAllPaused || len(partitions) == 0
 		for _, partition := range partitions {
 			c.paused[partition] = true
 		}
 	})
 }
 
-// Resume continues these partitions, or without arguments all. After a pause of all, the member's other partitions stay paused.
-func (c *Consumer) Resume(partitions ...Partition) error {
+// PauseAll stops all records, also those of later partitions.
+func (c *Consumer) PauseAll() error {
+	return c.changePaused(func() { c.isAllPaused = true })
+}
+
+// Resume continues these partitions. After PauseAll, the member's other partitions stay paused, but later ones do not.
+func (c *Consumer) Resume(partitions []Partition) error {
 	return c.changePaused(func() {
-		if len(partitions) == 0 {
-			c.paused = map[Partition]bool{}
-		} else if c.isAllPaused {
+		if c.isAllPaused && len(partitions) > 0 {
+			c.isAllPaused = false
 			for _, partition := range c.owned {
 				c.paused[partition] = true
 			}
 		}
-		c.isAllPaused = false
 		for _, partition := range partitions {
 			delete(c.paused, partition)
 		}
 	})
+}
+
+// ResumeAll ends all pauses.
+func (c *Consumer) ResumeAll() error {
+	return c.changePaused(func() { c.isAllPaused, c.paused = false, map[Partition]bool{} })
 }
 
 func (c *Consumer) changePaused(change func()) error {

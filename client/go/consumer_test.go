@@ -54,7 +54,7 @@ func TestPauseOutlivesAReconnect(t *testing.T) {
 	running := start(func() error {
 		return consumer.Run(ctx, onValue(func(value string) error {
 			if events.add(value); value == "a" {
-				return consumer.Pause(Partition{topic, 0})
+				return consumer.Pause([]Partition{{topic, 0}})
 			}
 			return nil
 		}).function())
@@ -66,12 +66,36 @@ func TestPauseOutlivesAReconnect(t *testing.T) {
 	events.await(t, "a assigned")
 	expect(t, must(consumer.Lag(ctx))[Partition{topic, 0}], "2")
 	events.add("resume")
-	check(t, consumer.Resume())
+	check(t, consumer.Resume([]Partition{{topic, 0}}))
 	events.await(t, "b c")
 	stop()
 
 	check(t, running.result(t))
 	expect(t, events.all(), "[assigned a assigned resume b c]")
+}
+
+func TestPauseOfAllBeginsBeforeTheFirstRecord(t *testing.T) {
+	client, topic := newTopic(t, "a")
+	consumer := client.NewConsumer(joining(topic))
+	var events list
+	consumer.OnAssigned = func([]Partition) { events.add("assigned") }
+	ctx, stop := limited(t)
+	check(t, consumer.PauseAll())
+	running := start(func() error {
+		return consumer.Run(ctx, onValue(func(value string) error {
+			events.add(value)
+			stop()
+			return nil
+		}).function())
+	})
+
+	events.await(t, "assigned")
+	check(t, consumer.Resume(nil))
+	must(consumer.Lag(ctx))
+	events.add("resume")
+	check(t, consumer.ResumeAll())
+
+	expect(t, []any{running.result(t), events.all()}, "[<nil> [assigned resume a]]")
 }
 
 func TestSeeksInACallbackAndInAHandler(t *testing.T) {
@@ -152,7 +176,7 @@ func TestOldNodeServesOnlyPlainConsumers(t *testing.T) {
 	var failures []error
 
 	check(t, consumer.Run(ctx, func(ctx context.Context, _ Received) error {
-		failures = append(failures, consumer.Pause(), consumer.Seek(ctx))
+		failures = append(failures, consumer.PauseAll(), consumer.Seek(ctx))
 		stop()
 		return nil
 	}))

@@ -67,12 +67,9 @@ func (c *Consumer) join(ctx context.Context, node link) (_ *member, err error) {
 	}
 	c.state.Lock()
 	defer c.state.Unlock()
-	hasJoinedBefore := c.open.PreviousMemberId != ""
 	m.id, m.canRewind, c.open.PreviousMemberId = first.MemberId, first.Assignment != nil, first.MemberId
 	if !m.canRewind && (c.OnAssigned != nil || c.OnRevoked != nil || c.OnLost != nil || c.isAllPaused || len(c.paused) > 0) {
-		failure := *errNoAssignments
-		failure.canRetry = hasJoinedBefore // during an upgrade, another node can be newer
-		return nil, &failure
+		return nil, errNoAssignments
 	}
 	c.member = m
 	m.add(first)

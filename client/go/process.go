@@ -6,7 +6,7 @@ import (
 	pb "holdfast.invalid/client/holdfastv1"
 )
 
-const processRecordsMax = 1000
+const processRecordsMax = 500
 
 // RunWithInput is Run for the handler of a consumer or worker, and needs its context. The transaction also commits the
 // record, or accepts the job. Unless it commits, the record or job comes again, whatever the handler returns.
