@@ -80,8 +80,8 @@ final class AllClients {
                         ? new JavaDriver(task)
                         : new ProcessDriver(program, task, folder.resolve(name + ".log"));
             };
-            if (role == Role.PREPARE || role == Role.REQUEST) {
-                callers.add(new SingleCalls(admin, role, name, launcher));
+            if (role == Role.PREPARE || role == Role.REQUEST || role == Role.SETTLE) {
+                callers.add(new SingleCalls(admin, role, name, addresses, launcher));
             } else {
                 start(role, name, launcher);
             }
@@ -93,18 +93,10 @@ final class AllClients {
         if (role != Role.PRODUCE) {
             received.put(name, ConcurrentHashMap.newKeySet());
         }
-        if (role == Role.WORK || role == Role.SETTLE) {
-            admin.queueGroups()
-                    .create(
-                            TOPIC,
-                            name,
-                            QueueGroupConfig.builder()
-                                    .lease(Duration.ofSeconds(10))
-                                    .failuresMax(1000)
-                                    .build());
-        }
-        if (role == Role.TRANSFER || role == Role.SETTLE) {
-            admin.topics().create(name, 2, admin.cluster().describe().nodes().size());
+        if (role == Role.WORK) {
+            createQueueGroup(admin, TOPIC, name);
+        } else if (role == Role.TRANSFER) {
+            createTopic(admin, name);
             copies.add(name);
             drivers.add(new JavaDriver(new Driver.Task(Role.READ, addresses, name, "", output)));
         }
@@ -113,6 +105,21 @@ final class AllClients {
         if (role == Role.PRODUCE) {
             producers.put(name, driver);
         }
+    }
+
+    static void createTopic(HoldfastClient admin, String name) {
+        admin.topics().create(name, 1, admin.cluster().describe().nodes().size());
+    }
+
+    static void createQueueGroup(HoldfastClient admin, String topic, String name) {
+        admin.queueGroups()
+                .create(
+                        topic,
+                        name,
+                        QueueGroupConfig.builder()
+                                .lease(Duration.ofSeconds(10))
+                                .failuresMax(1000)
+                                .build());
     }
 
     private void printed(String name, Role role, String line) {
