@@ -80,6 +80,9 @@ export class Cluster {
   /** Calls `request` for each attempt that has a connection. */
   call<Request, Response>(method: Method<Request, Response>, request: () => NoInfer<Request>, options: CallOptions<NoInfer<Response>> = {}):
   Promise<Response> {
+    const start = now();
+    const expired = () =>
+      new HoldfastError('DEADLINE_EXPIRED', `raise the timeout, or check the cluster: no answer after ${Math.round(now() - start)} ms`, 'UNKNOWN', 0);
     return this.#retry(options, async (connection, channel, metadata, timeoutMs) => {
       // Inside grpc-js, a mistake in the request would look like a broken connection.
       const bytes = method.requestSerialize(request());
@@ -87,7 +90,6 @@ export class Cluster {
       // A deadline of grpc-js would also count the time in which the event loop is blocked.
       metadata.set('grpc-timeout', `${Math.min(Math.ceil(timeoutMs), 99_999_999)}m`);
       const response = await new Promise<Response>((resolve, reject) => {
-        const expired = () => new HoldfastError('DEADLINE_EXPIRED', `no answer within ${Math.round(timeoutMs)} ms`, 'UNKNOWN', 0);
         const call = channel.makeUnaryRequest(method.path, () => bytes, method.responseDeserialize, bytes, metadata, (error, answer) => {
           stopTimer();
           unwatch();

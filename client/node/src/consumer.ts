@@ -204,7 +204,8 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
   #takeInput(outcome: Promise<WriteOutcome>): Input {
     const unit = this.#unit;
     if (!unit) throw new TypeError('a transaction takes the current records of a consumer: run it inside the loop');
-    unit.outcome = outcome;
+    // A later abort does not undo a commit.
+    unit.outcome = unit.outcome?.then((earlier) => (earlier === 'NOT_APPLIED' ? outcome : earlier)) ?? outcome;
     const { member, response: { topic, ownershipEpoch }, last: { partition, offset } } = unit;
     const offsets = [{ ownership: { partition: { topic, partition }, ownershipEpoch }, offset: offset + 1 }];
     return {

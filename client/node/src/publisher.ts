@@ -90,7 +90,8 @@ export class Publisher {
     const { timeoutMs = REQUEST_TIMEOUT_MS, signal } = options;
     const { reply } = await this.cluster.within('request', { timeoutMs, signal }, ({ deadline }) => {
       const request = () => ({ record, wait: fromMillis(Math.max(1, deadline - now())) });
-      return this.cluster.call(SubjectService.RequestReply, request, { deadline: deadline + GRACE_MS / 2, attemptMs: Infinity, atMostOnce: true, signal });
+      const patience = { deadline: deadline + GRACE_MS / 2, attemptMs: Infinity, atMostOnce: true, signal };
+      return this.cluster.call(SubjectService.RequestReply, request, patience);
     });
     return new Message(this, reply!);
   }

@@ -32,10 +32,12 @@ describe('readers, consumers and workers', { concurrency: true }, () => {
     });
   }
 
-  test('report a missing topic or group', async (t) => {
+  test('report a missing topic, offset or group', async (t) => {
     const { client, topic } = await newTopic(t);
 
     await assert.rejects(collect(client.reader('missing')), { reason: 'TOPIC_NOT_FOUND' });
+    await assert.rejects(collect(client.reader(topic, { offsets: { 1: 0 } })), { reason: 'PARTITION_NOT_FOUND' });
+    await assert.rejects(collect(client.reader(topic, { offsets: { 0: 1 } })), { reason: 'OFFSET_OUT_OF_RANGE' });
     await assert.rejects(collect(client.consumer(topic, 'missing', { create: false })), { reason: 'GROUP_NOT_FOUND' });
     await assert.rejects(client.worker(topic, 'missing', { create: false }).run(() => {}), { reason: 'GROUP_NOT_FOUND' });
   });

@@ -36,6 +36,7 @@ describe('transactions', { concurrency: true }, () => {
         if (attempt === 2) throw new Error('bug');
         transaction.send(attempt === 3 ? 'missing' : target, { value });
       }, { input: consumer }).catch(() => undefined);
+      if (attempt === 4) await assert.rejects(transactions.run(assert.fail, { input: consumer }));
       if (attempt === 5) consumer.stop();
     }
 

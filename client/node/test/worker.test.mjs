@@ -15,15 +15,16 @@ describe('a worker', { concurrency: true }, () => {
   test('gives prefetched jobs to idle workers when its handler becomes slow', async (t) => {
     const { client, topic } = await newTopic(t, numbers(200));
     const busy = client.worker(topic, 'g');
-    let [count, others] = [0];
+    const done = [];
+    let others;
 
-    await busy.run(async () => {
-      if (++count < 50) return;
+    await busy.run(async ({ value }) => {
+      if (done.push(`${value}`) < 50) return;
       others = await take(client.worker(topic, 'g'), 150);
       busy.stop();
     });
 
-    assert.deepEqual(others, unfailed(numbers(200).slice(50)));
+    assert.deepEqual(others, unfailed(numbers(200).filter((value) => !done.includes(value))));
   });
 
   test('fails only the job whose handler has failed, and releases cancelled and waiting ones', async (t) => {
