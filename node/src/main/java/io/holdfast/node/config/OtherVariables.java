@@ -5,10 +5,11 @@ import java.util.regex.Pattern;
 
 /** The environment variables that begin with HOLDFAST_ and are no settings of a node. */
 final class OtherVariables {
-    /** Of the launcher, of commands that connect to a cluster, and of deploy/compose.yaml. */
+    /** Of the launcher, of the clients and their helpers for tests, and of deploy/compose.yaml. */
     private static final Set<String> OURS = Set.of(
             "HOLDFAST_ADDRESS",
             "HOLDFAST_API_KEY",
+            "HOLDFAST_BIN",
             "HOLDFAST_CERTIFICATES",
             "HOLDFAST_CLASSPATH",
             "HOLDFAST_CLIENT_LOG",

@@ -134,6 +134,7 @@ class ConfigSourceTest {
             environment.put(name + "_NAME", "/shop/holdfast");
             environment.put(name + "_ENV_HOLDFAST_NODE_ID", "9");
         }
+        environment.put("HOLDFAST_BIN", "/opt/holdfast/holdfast");
         environment.putAll(Map.of("HOLDFAST_CLIENT_LOG", "OFF", "HOLDFAST_IMAGE", "holdfast/node:local"));
 
         assertThat(ConfigSource.load(null, environment, List.of()).nodeId()).isEqualTo(3);
