@@ -33,6 +33,8 @@ class Channel:
 
     def __init__(self, address: str, certificates: list[bytes] | None) -> None:
         Channel.was_used = True
+        # Else an old grpcio restarts its threads in a child, where they close sockets that have reused their numbers.
+        os.environ.setdefault("GRPC_ENABLE_FORK_SUPPORT", "0")
         self._address, target = address, "dns:///" + address
         if certificates:
             self._channel = grpc.secure_channel(target, grpc.ssl_channel_credentials(*certificates), _OPTIONS)

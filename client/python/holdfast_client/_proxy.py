@@ -43,7 +43,7 @@ class _Connector:
         with far, self._lock:
             try:
                 socket.send_fds(self.socket, [b"+"], [far.fileno()])
-                # Some kernels take a socket for garbage if it is closed here while it is on its way.
+                # macOS can lose a socket that is closed here before it has arrived.
                 if not self.socket.recv(1):
                     raise ConnectionResetError
             except OSError:
