@@ -77,7 +77,8 @@ export class Publisher {
       if (this.#buffer.isFull) throw new HoldfastError('BUFFER_FULL', 'await earlier calls of publish: 32 MiB of messages have no result yet');
       this.#buffer.add(encodeWith(encoder, this.#toApi(subject, value, options)), timeoutMs, resolve, reject);
     });
-    return options?.timeoutMs === undefined && !options?.signal ? add() : wait('publish', { timeoutMs: options.timeoutMs, signal: options.signal }, add, GRACE_MS);
+    if (options?.timeoutMs === undefined && !options?.signal) return add();
+    return wait('publish', { timeoutMs: options.timeoutMs, signal: options.signal }, add, GRACE_MS);
   }
 
   async reply(request: { replyTo?: string }, value: Bytes, options: PublishOptions): Promise<PublishResult> {
