@@ -1,9 +1,8 @@
 import type { FollowRequest } from './generated/holdfast/v1/FollowRequest';
 import type { ReadConsistency } from './generated/holdfast/v1/ReadConsistency';
-import { fromMillis, LogService, RecordService } from './api';
+import { fromMillis, RecordService } from './api';
 import { checkInteger, checkMillis, checkOptions } from './checks';
 import type { Cluster } from './cluster';
-import { checkItems, HoldfastError } from './errors';
 import { raceable } from './iterator';
 import { Receiver } from './receiver';
 import { fromApi, RECEIVE_KINDS, type ReceivedRecord, type ReceiveOptions, reportDeleted, type Start, startAt } from './records';
@@ -49,7 +48,6 @@ export class Reader extends Receiver implements AsyncIterable<ReceivedRecord> {
     const [topic, request] = [this.topic, this.#request];
     this.begin();
     try {
-      if (this.options.offsets) await this.#checkOffsets(this.options.offsets);
       const responses = this.cluster.stream(RecordService.Follow, () => request, { signal: this.stopped, canEnd: request.stopAtEnd });
       for await (const [response, stream] of responses) {
         this.#stream = stream;
@@ -64,18 +62,6 @@ export class Reader extends Receiver implements AsyncIterable<ReceivedRecord> {
     } finally {
       await this.close();
     }
-  }
-
-  /** A stream would wait in silence until the log reaches its offsets. */
-  async #checkOffsets(offsets: Readonly<Record<number, number>>): Promise<void> {
-    const partitions = Object.keys(offsets).map((partition) => ({ topic: this.topic, partition: Number(partition) }));
-    if (!partitions.length) return;
-    const request = () => ({ partitions, at: { latest: true }, uncommitted: true });
-    const ends = await this.cluster.call(LogService.LookupOffsets, request, { check: (response) => checkItems({ results: response.offsets }) });
-    ends.offsets.forEach(({ offset: end }, i) => {
-      const { partition } = partitions[i];
-      if (offsets[partition] > end) throw new HoldfastError('OFFSET_OUT_OF_RANGE', `start at most at ${end}, the end of ${this.topic}/${partition}`);
-    });
   }
 
   protected finish(): void {

@@ -293,6 +293,9 @@ class ProduceAndFollowIT extends HealthyCluster {
         assertRefused(
                 ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
                 () -> firstResponse(all("wrong").addPartitions(0).setStart(beyond)));
+        assertRefused(
+                ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
+                () -> firstResponse(all("wrong").putNextOffsets(0, beyond.getOffset())));
 
         long id = firstResponse(all("wrong")).getTopicId();
         client.topics().delete("wrong");

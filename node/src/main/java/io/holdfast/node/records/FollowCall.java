@@ -15,6 +15,7 @@ import io.holdfast.v1.DeletedRecords;
 import io.holdfast.v1.FollowRequest;
 import io.holdfast.v1.FollowResponse;
 import io.holdfast.v1.LogServiceGrpc;
+import io.holdfast.v1.ReadConsistency;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.Start;
@@ -68,7 +69,8 @@ final class FollowCall extends DeliveringCall<FollowResponse> implements Request
         }
         after(
                 GrpcFutures.all(chosen.stream()
-                        .map(p -> find(request, HomeReads.partition(topic, p)))
+                        .map(p -> HomeReads.partition(topic, p))
+                        .map(partition -> checkStart(request, partition).thenCompose(ok -> find(request, partition)))
                         .toList()),
                 ranges -> {
                     partitions = new Partitions(request, topic);
@@ -78,6 +80,27 @@ final class FollowCall extends DeliveringCall<FollowResponse> implements Request
 
     private record OffsetRange(int partition, long start, long end) {}
 
+    /**
+     * Refuses an offset of the application that is after the end of the log, for which the stream would wait in silence. The offsets of an
+     * earlier stream come with the id of the topic, and need no leader.
+     */
+    private CompletableFuture<?> checkStart(FollowRequest request, TopicPartition partition) {
+        long offset = request.getNextOffsetsOrDefault(partition.getPartition(), 0);
+        ReadConsistency consistency = request.getConsistency();
+        if (offset == 0 || request.getTopicId() != 0 || consistency.hasAny() || consistency.hasStalenessMax()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        // The stream reports the deleted records before the first one.
+        return shared.reads()
+                .earliest(partition)
+                .thenCompose(first -> offset > first
+                        ? look(
+                                request,
+                                partition,
+                                Start.newBuilder().setOffset(offset).build())
+                        : CompletableFuture.completedFuture(null));
+    }
+
     private CompletableFuture<OffsetRange> find(FollowRequest request, TopicPartition partition) {
         int number = partition.getPartition();
         boolean continues = request.getNextOffsetsCount() > 0;
@@ -86,9 +109,17 @@ final class FollowCall extends DeliveringCall<FollowResponse> implements Request
             return CompletableFuture.completedFuture(new OffsetRange(number, reached, Long.MAX_VALUE));
         }
         Start start = request.getStart().getAtCase() == Start.AtCase.AT_NOT_SET ? EARLIEST : request.getStart();
+        return look(request, partition, continues ? LATEST : start)
+                .thenApply(found -> new OffsetRange(
+                        number,
+                        continues ? reached : found.getNextOffset(),
+                        request.getStopAtEnd() ? found.getHighWatermark() : Long.MAX_VALUE));
+    }
+
+    private CompletableFuture<ReadResponse> look(FollowRequest request, TopicPartition partition, Start start) {
         ReadRequest noRecords = ReadRequest.newBuilder()
                 .setPartition(partition)
-                .setStart(continues ? LATEST : start)
+                .setStart(start)
                 .setUntilOffset(0)
                 .setConsistency(request.getConsistency())
                 .build();
@@ -96,11 +127,7 @@ final class FollowCall extends DeliveringCall<FollowResponse> implements Request
                 .call(
                         shared.node().ownRequest().withDeadline(HomeReads.LOOKUP_PATIENCE),
                         LogServiceGrpc.getReadMethod(),
-                        noRecords)
-                .thenApply(found -> new OffsetRange(
-                        number,
-                        continues ? reached : found.getNextOffset(),
-                        request.getStopAtEnd() ? found.getHighWatermark() : Long.MAX_VALUE));
+                        noRecords);
     }
 
     @Override
