@@ -8,7 +8,8 @@
 #
 # All clients have their default settings, and messages have 100 bytes. The table has the medians of the rounds. The loads:
 #   work        one worker finishes a backlog of trivial jobs, and acknowledges each
-#   subscribe   one publisher sends as fast as it can to a subject without a home, and one subscriber on another node receives
+#   subscribe   one publisher sends as fast as it can to a subject without a home, and one subscriber on another node receives.
+#               Holdfast's subscriber also gets the messages of the NATS client, so that both subscribers have the same publisher
 #
 # Variables: LOADS (work subscribe), JOBS (100000), SECONDS_EACH (5), ROUNDS (3), WARM_ROUNDS (3), PYTHON, BENCH_WORK.
 # shellcheck source=lib.sh
@@ -28,7 +29,7 @@ work() {
   "$python" "$here/clients/work.py" "$1" work "$2" "jobs$round" "${JOBS:-100000}"
 }
 
-# subscribe CLIENT ADDRESSES
+# subscribe CLIENT ADDRESSES [PUBLISHER ITS_ADDRESSES]
 subscribe() {
   node "$here/clients/subscribe.mjs" "$1" subscribe "${2##*,}" prices "$seconds" > "$results/subscriber" &
   subscriber=$!
@@ -36,17 +37,20 @@ subscribe() {
     kill -0 $subscriber
     sleep 0.2
   done
-  node "$here/clients/subscribe.mjs" "$1" publish "${2%%,*}" prices $((seconds + 1)) >&2
+  first=${4:-$2}
+  node "$here/clients/subscribe.mjs" "${3:-$1}" publish "${first%%,*}" prices $((seconds + 1)) > /dev/null
   wait $subscriber
   tail -n 1 "$results/subscriber"
   rm "$results/subscriber"
 }
 
-# measure LOAD CLIENT ADDRESSES
+# measure ROW LOAD ARGUMENT...
 measure() {
+  row=$1
+  shift
   printed=$("$@")
-  say "round $round, $1, $2: $printed"
-  [ "$round" -lt 1 ] || echo "$printed" >> "$results/$1.$2"
+  say "round $round, $row: $printed"
+  [ "$round" -lt 1 ] || echo "$printed" >> "$results/row $row"
 }
 
 stop() {
@@ -66,20 +70,27 @@ trap 'exit 1' INT TERM
 up_holdfast
 own=$servers
 
-echo "| load | client | messages/s | client's processor µs each |" > "$results/table"
-echo "|---|---|--:|--:|" >> "$results/table"
 for load in $loads; do
   case $load in
-    work) up_rabbitmq; rabbit_pids=$pids peer=pika ;;
-    subscribe) start_jetstream; peer=nats ;;
+    work) up_rabbitmq; rabbit_pids=$pids ;;
+    subscribe) start_jetstream ;;
     *) echo "there is no load $load: choose from work and subscribe" >&2; exit 2 ;;
   esac
   for round in $(seq $((1 - ${WARM_ROUNDS:-3})) "${ROUNDS:-3}"); do
-    measure "$load" holdfast "$own"
-    measure "$load" $peer "$servers"
-  done
-  for client in holdfast $peer; do
-    printf '| %s | %s | %.0f | %.1f |\n' "$load" "$client" "$(column_median "$load.$client" 1)" "$(column_median "$load.$client" 2)" >> "$results/table"
+    if [ "$load" = work ]; then
+      measure "worker of Holdfast" work holdfast "$own"
+      measure "worker of pika" work pika "$servers"
+    else
+      measure "subscriber and publisher of Holdfast" subscribe holdfast "$own"
+      measure "subscriber of Holdfast, publisher of NATS" subscribe holdfast "$own" nats "$(nodes=1 && addresses nats:// 4222 21400)"
+      measure "subscriber and publisher of NATS" subscribe nats "$servers"
+    fi
   done
 done
-cat "$results/table"
+
+echo "| client | messages/s | its processor µs each |"
+echo "|---|--:|--:|"
+for file in "$results"/row*; do
+  row=${file##*/}
+  printf '| %s | %.0f | %.1f |\n' "${row#row }" "$(column_median "$row" 1)" "$(column_median "$row" 2)"
+done

@@ -1,6 +1,6 @@
 """Trivial jobs, with the defaults of each client: work.py holdfast|pika fill|work ADDRESSES QUEUE COUNT
 
-`work` prints the jobs per second, counted from the first job.
+`work` prints the jobs per second, and the microseconds of processor time for each, counted from the first job.
 """
 
 import sys
@@ -14,11 +14,12 @@ VALUE = bytes(100)
 
 class Meter:
     def __init__(self) -> None:
-        self.jobs, self.start = 0, 0.0
+        self.jobs, self.start, self.processor = 0, 0.0, 0.0
 
     def is_last(self) -> bool:
         self.jobs += 1
-        self.start = self.start or time.monotonic()
+        if self.jobs == 1:
+            self.start, self.processor = time.monotonic(), time.process_time()
         return self.jobs == COUNT
 
 
@@ -68,4 +69,4 @@ def with_pika(meter: Meter) -> None:
 meter = Meter()
 {"holdfast": with_holdfast, "pika": with_pika}[CLIENT](meter)
 if LOAD == "work":  # after the close, which waits for the last acknowledgements
-    print(round(meter.jobs / (time.monotonic() - meter.start)))
+    print(meter.jobs / (time.monotonic() - meter.start), (time.process_time() - meter.processor) * 1e6 / meter.jobs)
