@@ -5,7 +5,6 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.BackupHoldCommand;
-import io.holdfast.internal.v1.BackupHoldRow;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.MetadataResult;
@@ -25,21 +24,17 @@ import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.Start;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Begins and ends the holds of backups, and reads the held records. The leader of the metadata ends abandoned holds. Any thread. */
 final class HoldOperations implements AutoCloseable {
     private static final long ROUND_MS = 1000;
-    private static final Duration HOLD_TIME = Duration.ofSeconds(30);
 
     private final NodeContext node;
     private final Reads reads;
     private final RepeatedTask rounds;
 
-    /** When this node first saw each row. A renewal changes the row. */
-    private final Map<BackupHoldRow, Long> seenNanos = new ConcurrentHashMap<>();
+    private final AbandonedHolds abandoned = new AbandonedHolds();
 
     HoldOperations(NodeContext node, Reads reads) {
         this.node = node;
@@ -85,19 +80,21 @@ final class HoldOperations implements AutoCloseable {
     }
 
     private void releaseAbandoned() {
-        List<BackupHoldRow> holds = node.state().image().holds().all();
-        seenNanos.keySet().retainAll(holds);
-        long now = System.nanoTime();
-        for (BackupHoldRow hold : holds) {
-            if (now - seenNanos.computeIfAbsent(hold, first -> now) > HOLD_TIME.toNanos()
-                    && node.metadata().isLeader()) {
-                submit(
+        Duration timeout = Duration.ofMillis(ROUND_MS);
+        abandoned
+                .find(
+                        node.state().image().holds().all(),
+                        System.nanoTime(),
+                        () -> node.metadata().isLeader()
+                                ? node.metadata()
+                                        .current(timeout)
+                                        .thenApply(image -> image.holds().all())
+                                : CompletableFuture.completedFuture(List.of()))
+                .thenAccept(holds -> holds.forEach(hold -> submit(
                         BackupHoldCommand.newBuilder()
                                 .setHoldId(hold.getHoldId())
                                 .setRelease(true),
-                        Duration.ofMillis(ROUND_MS));
-            }
-        }
+                        timeout)));
     }
 
     CompletableFuture<ReadHeldResponse> read(RequestContext context, ReadHeldRequest request) {
