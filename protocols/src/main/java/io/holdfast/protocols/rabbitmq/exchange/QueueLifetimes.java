@@ -1,5 +1,6 @@
 package io.holdfast.protocols.rabbitmq.exchange;
 
+import com.google.common.collect.Sets;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.node.message.TypedValues;
 import io.holdfast.node.metadata.ClusterState;
@@ -8,7 +9,6 @@ import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.TemporaryPlace;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,9 +36,8 @@ final class QueueLifetimes implements Topology.Listener, AutoCloseable {
     private final Set<TemporaryPlace> clearing = ConcurrentHashMap.newKeySet();
     private final Map<Long, Expiring> expiring = new ConcurrentHashMap<>();
     /** Only the rounds use it. */
-    private final Map<Integer, Long> silentSinceNanos = new HashMap<>();
+    private final SilentNodes silent = new SilentNodes(System.nanoTime());
 
-    private long roundNanos = System.nanoTime();
     private final RepeatedTask rounds;
 
     /** A logged queue with {@code x-expires}. */
@@ -114,13 +113,13 @@ final class QueueLifetimes implements Topology.Listener, AutoCloseable {
     private synchronized void round() {
         long now = System.nanoTime();
         boolean leads = node.metadata().isLeader();
-        noteSilence(leads, now);
+        silent.round(Sets.filter(state.image().nodes().keySet(), state::isDown), leads, now);
         for (TemporaryPlace place : temporary.keySet()) {
             boolean isConcerned = leads || place.getNodeId() == state.nodeId();
-            long silentNanos = now - silentSinceNanos.getOrDefault(place.getNodeId(), now);
             if (isConcerned
                     && !clearing.contains(place)
-                    && (topology.hosts().hasEnded(place) || silentNanos > SILENCE_MAX.toNanos())) {
+                    && (topology.hosts().hasEnded(place)
+                            || silent.silence(place.getNodeId()).compareTo(SILENCE_MAX) > 0)) {
                 clear(place);
             }
         }
@@ -134,16 +133,6 @@ final class QueueLifetimes implements Topology.Listener, AutoCloseable {
                     .filter(one -> !one.isAsked && now - one.dueNanos >= 0)
                     .forEach(this::expireIfUnused);
         }
-    }
-
-    /** Only silence that this node has watched without a break counts: it may have been the one that was paused or cut off. */
-    private void noteSilence(boolean leads, long now) {
-        boolean hasWatched = leads && now - roundNanos < SILENCE_MAX.toNanos() / 3;
-        roundNanos = now;
-        silentSinceNanos.keySet().removeIf(other -> !hasWatched || !state.isDown(other));
-        state.image().nodes().keySet().stream()
-                .filter(state::isDown)
-                .forEach(other -> silentSinceNanos.putIfAbsent(other, now));
     }
 
     private void expireIfUnused(Expiring one) {
