@@ -9,6 +9,7 @@ import io.holdfast.internal.v1.OfferReaderRequest;
 import io.holdfast.internal.v1.OfferReaderResponse;
 import io.holdfast.internal.v1.ReaderNodeServiceGrpc;
 import io.holdfast.internal.v1.ReaderState;
+import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes readers, and sends their states to the other nodes, so that a client can continue at any of them. No change needs a majority or
- * a disk. A node that misses a copy gets the next one. Any thread.
+ * a disk. A node that misses a copy gets the next one, and an arbiter gets it again. Any thread.
  */
 public final class ReaderCopies implements AutoCloseable {
     private static final long TICK_MS = 250;
@@ -162,6 +163,7 @@ public final class ReaderCopies implements AutoCloseable {
     private void tick() {
         ReaderTable.Due due = table.pass(time.lapMs());
         List<ReaderState> news = new ArrayList<>(due.used());
+        news.addAll(table.takeMissed(arbiter -> !node.state().isDown(arbiter)));
         for (ReaderState reader : due.expired()) {
             // A node that is cut off does not know whether the reader is in use.
             if (reader.getArbiter() == node.state().nodeId() && !node.state().isCutOff()) {
@@ -189,11 +191,25 @@ public final class ReaderCopies implements AutoCloseable {
     private CompletableFuture<?> send(List<ReaderState> readers) {
         CopyReadersRequest request =
                 CopyReadersRequest.newBuilder().addAllReaders(readers).build();
+        return GrpcFutures.all(node.state().image().nodes().keySet().stream()
+                .map(id -> sendTo(id, request))
+                .toList());
+    }
+
+    private CompletableFuture<Void> sendTo(int nodeId, CopyReadersRequest request) {
         return node.forwarder()
-                .askAll(
+                .ask(
+                        nodeId,
                         COPY_TIMEOUT,
                         () -> CompletableFuture.completedFuture(CopyReadersResponse.getDefaultInstance()),
-                        other -> ReaderNodeServiceGrpc.newFutureStub(other).copyReaders(request));
+                        other -> ReaderNodeServiceGrpc.newFutureStub(other).copyReaders(request))
+                .thenAccept(answer -> {
+                    if (answer.isEmpty()) {
+                        request.getReadersList().stream()
+                                .filter(reader -> reader.getArbiter() == nodeId)
+                                .forEach(reader -> table.missedByArbiter(ReaderTable.Key.of(reader)));
+                    }
+                });
     }
 
     @Override

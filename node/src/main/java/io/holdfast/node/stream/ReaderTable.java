@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The readers of streams that this node knows, and when each was used. In memory only; any thread. */
@@ -64,6 +65,7 @@ public final class ReaderTable {
         private long usedMs;
         private long copiedMs;
         private boolean isUsedHere;
+        private boolean hasArbiterMissedUse;
 
         Row(ReaderState state) {
             this.state = state;
@@ -182,6 +184,26 @@ public final class ReaderTable {
         if (row != null) {
             row.isUsedHere = true;
         }
+    }
+
+    /** The arbiter has not got the copy that reports a use. It would end the reader too early. */
+    synchronized void missedByArbiter(Key key) {
+        Row row = rows.get(key);
+        if (row != null) {
+            row.hasArbiterMissedUse = true;
+        }
+    }
+
+    /** The readers whose copies must be repeated, as far as their arbiters answer. */
+    synchronized List<ReaderState> takeMissed(IntPredicate answers) {
+        List<ReaderState> missed = new ArrayList<>();
+        for (Row row : rows.values()) {
+            if (row.hasArbiterMissedUse && answers.test(row.state.getArbiter())) {
+                row.hasArbiterMissedUse = false;
+                missed.add(row.state);
+            }
+        }
+        return missed;
     }
 
     /** A client of another node has used the reader. */

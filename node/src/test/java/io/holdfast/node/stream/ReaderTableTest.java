@@ -62,6 +62,16 @@ class ReaderTableTest {
     }
 
     @Test
+    void shouldRepeatAUseThatTheArbiterHasMissed() {
+        table.offer(first);
+        table.missedByArbiter(ReaderTable.Key.of(first));
+
+        assertThat(table.takeMissed(arbiter -> false)).isEmpty();
+        assertThat(table.takeMissed(arbiter -> true)).containsExactly(first);
+        assertThat(table.takeMissed(arbiter -> true)).isEmpty();
+    }
+
+    @Test
     void shouldReplaceOnlyUnusedReadersOfTheSameOwner() {
         ReaderState foreign = reader("bank", "first");
         ReaderState late = reader("shop", "late");
