@@ -171,8 +171,12 @@ public final class EmbeddedCluster extends RunningCluster {
 
     /** A node's replica of the first partition of a topic. */
     PartitionReplica replica(int nodeId, String topic) {
-        ClusterState state = nodes.get(nodeId - 1).state();
+        ClusterState state = state(nodeId);
         return state.requireReplica(state.group(topic, 0));
+    }
+
+    ClusterState state(int nodeId) {
+        return nodes.get(nodeId - 1).state();
     }
 
     /** Only a kill counts, not a {@link #stop}. */

@@ -29,6 +29,7 @@ import io.holdfast.internal.v1.FetchCheckpointResponse;
 import io.holdfast.storage.log.DamagedLogException;
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -65,6 +66,7 @@ public final class PartitionReplica implements Replica {
     private final ReplicaStream stream;
 
     private final ReplicaLifecycle lifecycle;
+    private final LedTerms ledTerms = new LedTerms();
     private final AtomicInteger reads = new AtomicInteger();
     private volatile long usedNanos = System.nanoTime();
 
@@ -229,6 +231,7 @@ public final class PartitionReplica implements Replica {
     /** Called when this node leads the partition and accepts writes. */
     public void leads() {
         if (lifecycle.settle()) {
+            ledSinceTerm(group.term()); // the partition may hibernate before anybody asks
             try {
                 components.forEach(ReplicaComponent::leadershipGained);
             } catch (Refusal closedMeanwhile) {
@@ -241,9 +244,19 @@ public final class PartitionReplica implements Replica {
     /** Called when another node leads the partition. */
     public void follows() {
         if (lifecycle.settle()) {
+            ledTerms.follows();
             writes.refuseWaiting();
             components.forEach(component -> component.leadershipLost(notLeader()));
         }
+    }
+
+    /** The term after which no other replica has led. Empty unless this replica leads, or is hibernated, in the given term. */
+    public OptionalLong ledSinceTerm(long term) {
+        boolean leads = isOpen() && group.isReadyLeader();
+        if (!(leads || isHibernated()) || group.term() != term) {
+            return OptionalLong.empty();
+        }
+        return OptionalLong.of(leads ? ledTerms.leads(term) : ledTerms.hibernates(term));
     }
 
     /** Called when the other nodes must serve the partition for now. Ends the calls that wait here, so that they can go there. */

@@ -7,6 +7,7 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.Tenure;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import java.time.Duration;
@@ -46,19 +47,25 @@ final class GroupExpiry implements AutoCloseable {
     private synchronized void round() {
         for (GroupId shard : shards.all()) {
             PartitionReplica replica = state.replica(shard);
-            if (replica == null || !state.leads(replica)) {
+            long tenure = tenure(shard);
+            if (replica == null || !state.leads(replica) || tenure == Tenure.NONE) {
                 idle.remove(shard); // another node knows whether a gateway has members
                 continue;
             }
             try {
-                expired(shard, replica).forEach(group -> delete(shard, group));
+                expired(shard, replica, tenure).forEach(group -> delete(shard, group, tenure));
             } catch (Refusal e) {
                 LOG.debug("cannot look for abandoned groups in {} now: {}", shard, e.message());
             }
         }
     }
 
-    private List<UnusedGroup> expired(GroupId shard, PartitionReplica replica) {
+    private long tenure(GroupId shard) {
+        PartitionReplica replica = state.replica(shard);
+        return replica == null ? Tenure.NONE : Tenure.of(state, replica);
+    }
+
+    private List<UnusedGroup> expired(GroupId shard, PartitionReplica replica, long tenure) {
         boolean isCrowded = replica.consumerGroups().size() >= crowdedFrom;
         if (expiry.isZero() && !isCrowded) {
             idle.remove(shard);
@@ -69,6 +76,7 @@ final class GroupExpiry implements AutoCloseable {
                 .filter(group -> !outside.areIn(group.name()) && mayExpire(group, image))
                 .toList();
         return idle.computeIfAbsent(shard, same -> new IdleGroups(expiry))
+                .in(tenure)
                 .expired(unused, group -> hasOffsets(group, image), isCrowded, System.nanoTime());
     }
 
@@ -86,10 +94,10 @@ final class GroupExpiry implements AutoCloseable {
         return group.committedTopicIds().stream().anyMatch(id -> image.visibleTopic(id) != null);
     }
 
-    private void delete(GroupId shard, UnusedGroup group) {
+    private void delete(GroupId shard, UnusedGroup group, long tenure) {
         local.onLeader(
                         shard,
-                        coordinator -> outside.areIn(group.name())
+                        coordinator -> tenure(shard) != tenure || outside.areIn(group.name())
                                 ? CompletableFuture.completedFuture(false)
                                 : coordinator.expire(group))
                 .whenComplete((isGone, failure) -> {

@@ -1,6 +1,7 @@
 package io.holdfast.node.consumer;
 
 import io.holdfast.consensus.consumer.UnusedGroup;
+import io.holdfast.node.metadata.Tenure;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -19,10 +20,20 @@ final class IdleGroups {
 
     private final Duration expiry;
     private Map<UnusedGroup, Long> sinceNanos = Map.of();
+    private long seenTenure = Tenure.NONE;
 
     /** @param expiry zero: groups expire only in a crowded shard */
     IdleGroups(Duration expiry) {
         this.expiry = expiry;
+    }
+
+    /** All times start again in a new {@link Tenure}, because another node may have had members that only a gateway knows. */
+    IdleGroups in(long tenure) {
+        if (tenure != seenTenure) {
+            seenTenure = tenure;
+            sinceNanos = Map.of();
+        }
+        return this;
     }
 
     /**

@@ -2,12 +2,14 @@ package io.holdfast.node.queue;
 
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.QueueGroups;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.node.metadata.Tenure;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.node.request.RequestContext;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the consumers of streams that nobody has used for their {@code idle_max}, and ephemeral groups without consumers. Their leader
- * counts the time. Any thread.
+ * counts the time within its {@link Tenure}. Any thread.
  */
 public final class IdleQueueGroups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IdleQueueGroups.class);
@@ -55,7 +57,7 @@ public final class IdleQueueGroups implements AutoCloseable {
     private volatile QueueGroups known = QueueGroups.EMPTY;
     private volatile List<GroupRow> expiring = List.of();
 
-    private record Use(AtomicLong idleMs, AtomicInteger waiting) {}
+    private record Use(AtomicLong idleMs, AtomicInteger waiting, AtomicLong tenure) {}
 
     IdleQueueGroups(NodeContext node, QueueGroupDirectory directory) {
         this.node = node;
@@ -74,11 +76,28 @@ public final class IdleQueueGroups implements AutoCloseable {
     }
 
     private Use of(GroupRow group) {
-        return uses.computeIfAbsent(group.getGroupId(), id -> new Use(new AtomicLong(), new AtomicInteger()));
+        return uses.computeIfAbsent(
+                group.getGroupId(), id -> new Use(new AtomicLong(), new AtomicInteger(), new AtomicLong(Tenure.NONE)));
     }
 
     private static boolean isWatched(GroupRow group) {
         return group.getConfig().hasStreamConsumer() || group.getConfig().getEphemeral();
+    }
+
+    static boolean expires(GroupRow group) {
+        return group.getConfig().getStreamConsumer().hasIdleMax()
+                || group.getConfig().getEphemeral();
+    }
+
+    /** @throws Refusal NOT_LEADER if another node must see the use. A barrier also passes at a node that has lost the election */
+    public void usedAtLeader(GroupRow group, PartitionReplica replica) {
+        if (expires(group)) {
+            if (!node.state().leads(replica)) {
+                throw replica.notLeader();
+            }
+            Tenure.checkNotStandingIn(node.state(), replica);
+        }
+        used(group);
     }
 
     public void used(GroupRow group) {
@@ -106,10 +125,7 @@ public final class IdleQueueGroups implements AutoCloseable {
         MetadataImage image = node.state().image();
         if (known != image.groups()) {
             known = image.groups();
-            expiring = known.all().stream()
-                    .filter(group -> group.getConfig().getStreamConsumer().hasIdleMax()
-                            || group.getConfig().getEphemeral())
-                    .toList();
+            expiring = known.all().stream().filter(IdleQueueGroups::expires).toList();
             uses.keySet().removeIf(id -> id < known.nextId() && known.get(id) == null);
         }
         for (GroupRow group : expiring) {
@@ -122,12 +138,25 @@ public final class IdleQueueGroups implements AutoCloseable {
                                     group.getConfig().getStreamConsumer().getIdleMax()));
             if (use.waiting.get() > 0 || !canBeUsedHere(image, group)) {
                 use.idleMs.set(0);
-            } else if (use.idleMs.addAndGet(elapsedMs) > idleMsMax
+            } else if (idleMs(group, elapsedMs) > idleMsMax
                     && deleting.size() < DELETIONS_MAX
                     && deleting.add(group.getGroupId())) {
-                deleteIf(group, () -> use.idleMs.get() > idleMsMax).thenRun(() -> deleting.remove(group.getGroupId()));
+                deleteIf(group, () -> idleMs(group, 0) > idleMsMax).thenRun(() -> deleting.remove(group.getGroupId()));
             }
         }
+    }
+
+    /** Adds to the idle time. It starts again if another node may have seen a use. */
+    private long idleMs(GroupRow group, long elapsedMs) {
+        PartitionReplica replica = node.state().replica(GroupId.ofPartition(group.getTopicId(), 0));
+        long tenure = replica == null ? Tenure.NONE : Tenure.of(node.state(), replica);
+        Use use = of(group);
+        if (tenure != Tenure.NONE && tenure == use.tenure.get()) {
+            return use.idleMs.addAndGet(elapsedMs);
+        }
+        use.idleMs.set(0); // first, so that no other thread finds the old time in the new tenure
+        use.tenure.set(tenure);
+        return 0;
     }
 
     private boolean canBeUsedHere(MetadataImage image, GroupRow group) {
@@ -146,9 +175,11 @@ public final class IdleQueueGroups implements AutoCloseable {
     /** A node that was cut off can be wrong about the group, and about its own role. */
     private CompletableFuture<Void> deleteIf(GroupRow group, BooleanSupplier isStillIdle) {
         RequestContext context = node.ownRequest().withDeadline(DELETION_TIMEOUT);
-        return FutureFailures.caught(() -> node.state()
-                        .requireReplica(GroupId.ofPartition(group.getTopicId(), 0))
-                        .quietBarrier())
+        return FutureFailures.caught(() -> {
+                    PartitionReplica replica = node.state().requireReplica(GroupId.ofPartition(group.getTopicId(), 0));
+                    Tenure.checkNotStandingIn(node.state(), replica);
+                    return replica.quietBarrier();
+                })
                 .thenCompose(ok -> node.metadata().current(context.left()))
                 .thenCompose(image -> group.equals(image.groups().get(group.getGroupId()))
                                 && canBeUsedHere(image, group)

@@ -22,11 +22,13 @@ import io.holdfast.internal.v1.SettlePartitionRequest;
 import io.holdfast.node.log.AppendValidator;
 import io.holdfast.node.log.ClosingPartitions;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.Tenure;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.transaction.TransactionGate;
+import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ExplainRecordResponse;
 import io.holdfast.v1.ParkedDecision;
@@ -337,7 +339,17 @@ public final class LocalQueues {
     }
 
     public PartitionReplica leader(GroupRow group, int partition) {
-        return appends.leaderReplica(GroupId.ofPartition(group.getTopicId(), partition));
+        PartitionReplica replica = appends.leaderReplica(GroupId.ofPartition(group.getTopicId(), partition));
+        if (partition == 0 && replica.isHibernated() && expires(group)) {
+            Tenure.checkNotStandingIn(state, replica);
+        }
+        return replica;
+    }
+
+    private boolean expires(GroupRow group) {
+        DeclaredQueue queue = state.image().namespaces().queueOf(group);
+        return IdleQueueGroups.expires(group)
+                || (queue != null && queue.getDeclaration().containsArguments("x-expires"));
     }
 
     public ClosingPartitions closing() {

@@ -258,7 +258,7 @@ final class StreamOperations {
         }
         return atLeader(context, partition, StreamServiceGrpc.getDescribeStreamConsumerMethod(), request, replica -> {
             if (request.getCountsAsUse()) {
-                idle.used(group);
+                idle.usedAtLeader(group, replica);
             }
             return CompletableFuture.completedFuture(replica.queues()
                     .streamProgress(group)

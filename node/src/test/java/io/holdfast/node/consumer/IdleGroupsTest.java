@@ -30,6 +30,15 @@ class IdleGroupsTest {
     }
 
     @Test
+    void shouldCountAgainIfAnotherNodeMayHaveLed() {
+        IdleGroups idle = new IdleGroups(Duration.ofDays(2));
+
+        assertThat(expired(idle.in(1), false, 0, BARE)).isEmpty();
+        assertThat(expired(idle.in(3), false, 2, BARE)).isEmpty();
+        assertThat(expired(idle.in(3), false, 4, BARE)).containsExactly(BARE);
+    }
+
+    @Test
     void shouldCountFromTheLastUse() {
         IdleGroups idle = new IdleGroups(Duration.ofDays(2));
         UnusedGroup committedAgain = new UnusedGroup("a", 0, 2, Set.of(1L), Set.of(1L));

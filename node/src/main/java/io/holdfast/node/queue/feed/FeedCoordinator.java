@@ -22,6 +22,7 @@ import io.holdfast.internal.v1.TakeRequest;
 import io.holdfast.internal.v1.TakeResponse;
 import io.holdfast.internal.v1.TakenRecord;
 import io.holdfast.node.log.RecordConversion;
+import io.holdfast.node.metadata.Tenure;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueOrder;
@@ -71,11 +72,8 @@ final class FeedCoordinator {
         /** Called about once per second while the group has consumers. */
         void used();
 
-        /**
-         * Whether the queue expires, and another node is its preferred leader. A use must then end the hibernation of the partition: that node
-         * learns of it only from the new term.
-         */
-        boolean standsInForExpiry();
+        /** See {@link Tenure#of}. */
+        long tenure();
 
         /** Whether all nodes do. */
         boolean knowsFeedTerms();
@@ -113,7 +111,7 @@ final class FeedCoordinator {
         scheduler = new FeedSchedulers(new QueueSource(), serial);
         sticky = new StickyFeeds(node, serial::nanoTime);
         dominant = new DominantFeed(serial, this::holdsRecords, this::consumersChanged);
-        usage = new QueueUsage(groupId, this, feedStates, serial, node::standsInForExpiry);
+        usage = new QueueUsage(groupId, this, feedStates, serial, node::tenure);
     }
 
     PartitionReplica replica() {
@@ -325,7 +323,7 @@ final class FeedCoordinator {
     /** Call it about once per second. */
     void tick() {
         serial.run(() -> {
-            usage.noteTerm();
+            usage.noteTenure();
             if (!isCallingRoll) {
                 feedStates.all().forEach(feedState -> feedState.silentTicks++);
                 removeGone();

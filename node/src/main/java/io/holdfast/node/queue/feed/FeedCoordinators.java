@@ -24,6 +24,7 @@ import io.holdfast.internal.v1.SealQueueResponse;
 import io.holdfast.internal.v1.TakeRequest;
 import io.holdfast.internal.v1.TakeResponse;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.Tenure;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.queue.LocalQueues;
 import io.holdfast.node.request.ApiService;
@@ -180,7 +181,10 @@ final class FeedCoordinators {
         return coordinators.computeIfAbsent(
                 place,
                 absent -> new FeedCoordinator(
-                        groupId, replica, new Context(group, partition), new FeedExecutor(node.executor(), timer)));
+                        groupId,
+                        replica,
+                        new Context(group, partition, replica),
+                        new FeedExecutor(node.executor(), timer)));
     }
 
     /** Call it about once per second. */
@@ -214,13 +218,15 @@ final class FeedCoordinators {
     private final class Context implements FeedCoordinator.Context {
         private final GroupRow first;
         private final int partition;
+        private final PartitionReplica replica;
         /** Consumers can come and go while the gate refuses. Their attempts share one retry. */
         private final Runnable reportAgainLater =
                 ThreadPools.coalescing(task -> timer.schedule(task, RETRY_NANOS), this::lastConsumerLeft);
 
-        Context(GroupRow first, int partition) {
+        Context(GroupRow first, int partition, PartitionReplica replica) {
             this.first = first;
             this.partition = partition;
+            this.replica = replica;
         }
 
         @Override
@@ -263,13 +269,8 @@ final class FeedCoordinators {
         }
 
         @Override
-        public boolean standsInForExpiry() {
-            DeclaredQueue queue = state.image().namespaces().queueOf(first);
-            return queue != null
-                    && queue.getDeclaration().containsArguments("x-expires")
-                    && state.placement(GroupId.ofPartition(first.getTopicId(), partition))
-                                    .indexOf(state.nodeId())
-                            != 0;
+        public long tenure() {
+            return Tenure.of(state, replica);
         }
 
         @Override
@@ -278,8 +279,8 @@ final class FeedCoordinators {
         }
 
         @Override
-        public CompletableFuture<Void> releaseGone(ReplicaQueues replica) {
-            return gone.release(replica);
+        public CompletableFuture<Void> releaseGone(ReplicaQueues ofPartition) {
+            return gone.release(ofPartition);
         }
 
         /**

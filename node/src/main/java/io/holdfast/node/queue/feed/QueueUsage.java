@@ -6,12 +6,13 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.internal.v1.QueueSeal;
 import io.holdfast.internal.v1.SealQueueRequest;
+import io.holdfast.node.metadata.Tenure;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueCounts;
 import io.holdfast.v1.QueuePartition;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Counts the records and consumers of a {@link FeedCoordinator}, and ends its queue if that is unused or empty. Any thread. */
@@ -21,52 +22,48 @@ final class QueueUsage {
     private final PartitionReplica replica;
     private final FeedStates feedStates;
     private final FeedExecutor serial;
-    private final BooleanSupplier needsOwnTerm;
+    private final LongSupplier tenure;
     private boolean isEnding;
     private long usedNanos;
-    /** Up to this term, {@link #usedNanos} covers all uses. */
-    private long seenTerm;
+    /** In this tenure, {@link #usedNanos} covers all uses. */
+    private long seenTenure;
 
-    /** @param needsOwnTerm see {@link FeedCoordinator.Context#standsInForExpiry} */
     QueueUsage(
             long groupId,
             FeedCoordinator coordinator,
             FeedStates feedStates,
             FeedExecutor serial,
-            BooleanSupplier needsOwnTerm) {
-        this.needsOwnTerm = needsOwnTerm;
+            LongSupplier tenure) {
+        this.tenure = tenure;
         this.groupId = groupId;
         this.coordinator = coordinator;
         this.feedStates = feedStates;
         this.serial = serial;
         replica = coordinator.replica();
         usedNanos = serial.nanoTime();
-        seenTerm = replica.isHibernated() ? replica.queues().term() : -1;
+        seenTenure = tenure.getAsLong();
     }
 
-    /** Only in a task of the coordinator, like {@link #noteTerm} and {@link #checkOpen}. */
+    /** Only in a task of the coordinator, like {@link #noteTenure} and {@link #checkOpen}. */
     void used() {
         usedNanos = serial.nanoTime();
-        if (replica.isHibernated() && needsOwnTerm.getAsBoolean()) {
-            replica.queues().whenActive();
-        }
     }
 
-    /** A term that this node has not led counts as a use, because only its leader knows whether there was one. */
-    void noteTerm() {
-        long term = replica.queues().term();
-        if (replica.queues().leads()) {
-            usedNanos = term > seenTerm + 1 ? serial.nanoTime() : usedNanos;
-            seenTerm = term;
+    /** A new {@link Tenure} counts as a use, because only another node knows whether there was one. Returns whether there is a tenure. */
+    boolean noteTenure() {
+        long now = tenure.getAsLong();
+        if (now != Tenure.NONE && now != seenTenure) {
+            seenTenure = now;
+            used();
         }
+        return now != Tenure.NONE;
     }
 
     /** A barrier also passes at a node that has lost the election. */
     private void checkLeads() {
-        if (!replica.isHibernated() && !replica.queues().leads()) {
+        if (!noteTenure()) {
             throw replica.queues().notLeader();
         }
-        noteTerm();
     }
 
     /** @throws Refusal if the queue is being deleted */

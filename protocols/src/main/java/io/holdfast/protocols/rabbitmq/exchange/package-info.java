@@ -30,8 +30,8 @@
  * declaration, and any leader completes its deletion. For further partitions, and below feature level 3, {@code if-empty} holds back the
  * results of appends in memory instead ({@code ClosingPartitions}). A temporary queue ends under its lock.
  *
- * <p>The time of a queue's last use is in the memory of its leader. So a leader counts from the start of its term, unless it has also led the
- * term before ({@code QueueUsage}). A queue can expire late, but never early.
+ * <p>The time of a queue's last use is in the memory of its leader. So a leader counts only the time in which no other node can have
+ * served the queue ({@code Tenure}). A queue can expire late, but never early.
  *
  * <p>Rejected: temporary queues that only their node knows. Each name would still need one owner in the cluster, and each node all
  * bindings.
