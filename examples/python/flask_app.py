@@ -3,7 +3,7 @@
 gunicorn --workers 2 --preload --config python:flask_app flask_app:app
 """
 
-from concurrent.futures import ThreadPoolExecutor
+import threading
 
 from flask import Flask, request
 
@@ -12,7 +12,6 @@ from holdfast_client import Client, Job
 app = Flask(__name__)
 client = Client()  # the forked processes can use it
 client.topics.create("web-orders", subjects="web.orders", exist_ok=True)
-background = ThreadPoolExecutor(1)
 
 
 @app.post("/orders")
@@ -26,7 +25,8 @@ def ship(job: Job) -> None:
 
 def post_worker_init(process: object) -> None:
     """gunicorn calls it in each process, after the fork."""
-    background.submit(client.worker("web-orders", group="shipping").run, ship)
+    worker = client.worker("web-orders", group="shipping")
+    threading.Thread(target=worker.run, args=[ship]).start()
 
 
 def worker_exit(server: object, process: object) -> None:

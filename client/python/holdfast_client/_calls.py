@@ -30,7 +30,7 @@ class Caller(Cluster):
         if self._is_closed:
             raise closed_error()
         if not self._shared_link or self._shared_link.is_inherited:
-            self._shared_link = Link(self)
+            self._shared_link = Link(self, is_shared=True)
         link, idle_max = self._shared_link, IDLE_SECONDS if effect == "once" else math.inf
 
         def attempt(left: float) -> Message:

@@ -31,15 +31,15 @@ Effect = Literal["none", "repeatable", "once"]
 
 
 class Link:
-    """Threads can share it for calls. Any thread can end them with `close`. Methods are named SERVICE/METHOD."""
+    """With `is_shared`, several threads make calls. Any thread can `close` it. Methods are named SERVICE/METHOD."""
 
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self, cluster: Cluster, is_shared: bool = False) -> None:
         if cluster._is_closed:
             raise closed_error()
         self.closed = threading.Event()
         self.failures = 0  # since the last response
         self._warned = -math.inf
-        self._cluster, self._pid = cluster, os.getpid()
+        self._cluster, self._is_shared, self._pid = cluster, is_shared, os.getpid()
         self._node = cluster._last_answered
         self._channels: dict[int, AnyChannel] = {}
         self._answered: weakref.WeakKeyDictionary[AnyChannel, float] = weakref.WeakKeyDictionary()
@@ -183,7 +183,7 @@ class Link:
             yield
         except HoldfastError as error:
             self._check_open("UNKNOWN")
-            if error.reason == "DEADLINE_EXPIRED" and not error.details:
+            if self._is_shared and error.reason == "DEADLINE_EXPIRED" and not error.details:
                 self._answered.pop(channel, None)  # the calls of other threads can still succeed
             elif error.retry_after is not None and not error.details:
                 self._drop(channel)

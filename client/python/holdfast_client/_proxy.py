@@ -25,6 +25,7 @@ from ._errors import HoldfastError, Outcome
 from ._threads import has_greenlets, start_thread
 
 _START = "import sys; sys.path[:] = sys.argv[1:]; from holdfast_client._proxy import main; main()"
+_start_locks: dict[tuple[int, bool], threading.Lock] = {}
 _sockets: WeakSet[socket.socket] = WeakSet()
 
 
@@ -82,11 +83,10 @@ def _subprocess(pid: int) -> _Connector:
 class ProxyChannel:
     """Has the methods of Channel."""
 
-    _starting = threading.Lock()
-
     def __init__(self, address: str, certificates: list[bytes] | None) -> None:
         self._target, self._pid = (address, certificates), os.getpid()
-        with self._starting:
+        # A lock from before gevent's patch would block all greenlets, and one from before a fork may be held.
+        with _start_locks.setdefault((self._pid, has_greenlets()), threading.Lock()):
             try:
                 self._calls = _Connector(_subprocess(self._pid).connect())
             except OSError as error:
@@ -140,7 +140,6 @@ def _read(source: BinaryIO) -> Iterator[bytes]:
 
 def _after_fork() -> None:
     """Greenlets of the parent continue in the child, and must not reach the parent's sockets."""
-    ProxyChannel._starting = threading.Lock()
     with open(os.devnull) as nothing:
         for inherited in _sockets:
             if inherited.fileno() >= 0:

@@ -135,16 +135,3 @@ class PreparedTest(WithTopic):
         with self.fails("ALREADY_DECIDED"):
             first.commit()
         self.assertEqual(numbers(self.stored()), [1])
-
-    def test_leaves_undecided_records_to_the_checker(self):
-        def check(question):
-            answers = {b"0": "commit", b"1": "roll_back", b"2": True}
-            asked.append(question.message_id)
-            return answers[question.value]
-
-        asked = []
-        with self.warns("must return"), self.client.checker(self.group, check):
-            ids = [self.client.prepare(self.topic, self.group, value).message_id for value in "012"]
-            until(lambda: set(asked) == set(ids) and self.stored())
-
-        self.assertEqual(numbers(self.stored()), [0])

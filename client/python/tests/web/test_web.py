@@ -17,7 +17,11 @@ GUNICORN = "gunicorn --bind fd://{} --workers 2 --timeout 120 --preload --config
 
 
 # https://github.com/apache/pulsar-client-python/issues/52: nothing is sent under gunicorn --preload.
-@pytest.mark.parametrize("command", [GUNICORN, "uvicorn --fd {} fastapi_app:app"], ids=["flask", "fastapi"])
+@pytest.mark.parametrize(
+    "command",
+    [GUNICORN, f"{GUNICORN} -k gevent", "uvicorn --fd {} fastapi_app:app"],
+    ids=["flask", "gevent", "fastapi"],
+)
 def test_publishes_consumes_and_stops(holdfast_node, holdfast, command, tmp_path):
     variables = {**os.environ, "HOLDFAST_ADDRESS": holdfast_node.address, "PYTHONDONTWRITEBYTECODE": "1"}
     with socket.create_server(("127.0.0.1", 0)) as port, (tmp_path / "errors").open("w") as errors:
