@@ -176,7 +176,7 @@ final class MemberPartition {
         return ConsumeResponse.newBuilder().setTopic(name.getTopic()).setOwnershipEpoch(ownership.getOwnershipEpoch());
     }
 
-    private final class Reads extends DeliveredTopic {
+    final class Reads extends DeliveredTopic {
         Reads() {
             super(call, ownership.getPartition());
         }

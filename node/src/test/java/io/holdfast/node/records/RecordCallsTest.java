@@ -59,7 +59,7 @@ class RecordCallsTest {
                 new RecordServices.Shared(node, null, null, null, null, null), node.ownRequest(), client);
         AssignedPartition.Builder assigned = AssignedPartition.newBuilder();
         assigned.getOwnershipBuilder().setPartition(HomeReads.partition(state.topic("t"), 0));
-        topic = new MemberPartition(call, assigned.build(), null, response -> {});
+        topic = new MemberPartition(call, assigned.build(), null, response -> {}).new Reads();
         topic.next().put(0, 7L);
     }
 
