@@ -1,8 +1,8 @@
 package io.holdfast.client.grpc;
 
-import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import io.holdfast.client.Settlement;
+import io.holdfast.record.Truncation;
 import io.holdfast.v1.Outcome;
 import java.time.Duration;
 
@@ -17,7 +17,7 @@ public final class QueueMessages {
         io.holdfast.v1.Settlement.Builder proto = io.holdfast.v1.Settlement.newBuilder()
                 .setLeaseToken(ByteString.copyFrom(settlement.lease().toByteArray()))
                 .setOutcome(Outcome.valueOf("OUTCOME_" + settlement.outcome()))
-                .setReason(Ascii.truncate(settlement.reason(), REASON_CHARS_MAX, ""));
+                .setReason(Truncation.cut(settlement.reason(), REASON_CHARS_MAX));
         Duration delay = settlement.delay();
         if (delay != null) {
             proto.setDelay(CommonMessages.toProto(delay));
