@@ -48,6 +48,9 @@ final class GroupMembership implements AutoCloseable {
     private String memberId = "";
     private Map<TopicPartition, Owned> owned = Map.of();
     private long seenVersion;
+    /** False after a refusal, because a node of version 0.3 does not know the field. */
+    private boolean namesPollTimeout = true;
+
     private long sessionNanos = SESSION_NANOS_FIRST;
     private long validUntilNanos;
     private boolean closed;
@@ -205,8 +208,12 @@ final class GroupMembership implements AutoCloseable {
 
     private HeartbeatRequest request() {
         long waitMs = Math.min(WAIT_MAX.toMillis(), TimeUnit.NANOSECONDS.toMillis(sessionNanos) / 3);
-        return HeartbeatRequest.newBuilder()
-                .setGroup(settings.group())
+        HeartbeatRequest.Builder request = HeartbeatRequest.newBuilder();
+        if (namesPollTimeout) {
+            request.setProcessingTimeout(
+                    Durations.fromNanos(settings.pollTimeout().toNanos()));
+        }
+        return request.setGroup(settings.group())
                 .setMemberId(memberId)
                 .setJoin(seenVersion == 0)
                 .addAllTopics(settings.topics())
@@ -215,7 +222,6 @@ final class GroupMembership implements AutoCloseable {
                 .setWait(Durations.fromMillis(waitMs))
                 .setInstanceId(settings.instance())
                 .setRack(settings.rack())
-                .setProcessingTimeout(Durations.fromNanos(TimeUnit.NANOSECONDS.convert(settings.pollTimeout())))
                 .setCreateWith(ConsumerGroupMessages.toProto(settings.config()))
                 .build();
     }
@@ -251,6 +257,8 @@ final class GroupMembership implements AutoCloseable {
             }
             if (why.reason() == ErrorReason.MEMBER_FENCED || why.reason() == ErrorReason.GROUP_NOT_FOUND) {
                 beginAgain();
+            } else if (why.reason() == ErrorReason.INVALID_REQUEST && namesPollTimeout) {
+                namesPollTimeout = false;
             } else if (!why.isRetryable() && why.reason() != ErrorReason.INSTANCE_IN_USE) {
                 failure = why;
                 closed = true;

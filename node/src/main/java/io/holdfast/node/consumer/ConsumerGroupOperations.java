@@ -94,6 +94,13 @@ final class ConsumerGroupOperations {
                 .build();
     }
 
+    /** Below level 5, the coordinator can be a node that refuses the field. */
+    private HeartbeatRequest forAnyVersion(HeartbeatRequest request) {
+        return state.image().supports(FeatureLevel.FIFTH)
+                ? request
+                : request.toBuilder().clearProcessingTimeout().build();
+    }
+
     private CompletableFuture<HeartbeatResponse> heartbeat(RequestContext context, HeartbeatRequest request) {
         ConsumerGroupRequests.check(request);
         ConsumerGroupConfig config = ConsumerGroupRequests.complete(request.getCreateWith());
@@ -113,7 +120,7 @@ final class ConsumerGroupOperations {
                                             .setHeader(headers.header())
                                             .build());
                         },
-                        node -> node.heartbeat(request)))
+                        node -> node.heartbeat(forAnyVersion(request))))
                 .thenApply(answer -> {
                     LeaveConsumerGroupRequest leave = LeaveConsumerGroupRequest.newBuilder()
                             .setGroup(request.getGroup())
