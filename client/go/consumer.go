@@ -8,9 +8,6 @@ import (
 	pb "holdfast.invalid/client/holdfastv1"
 )
 
-var errNoAssignments = &Error{Reason: "UNIMPLEMENTED", Outcome: NotApplied,
-	Message: "upgrade the node: it reports no partitions, and cannot pause or seek them"}
-
 // Partition names a partition of a topic.
 type Partition struct {
 	Topic  string
@@ -81,18 +78,12 @@ func (c *Consumer) run(ctx context.Context, recordsMax int, handler batchHandler
 	}
 	defer c.setRunning(false)
 	var handlerErr error
-	hasJoined := false
 	err := c.client.keepOpen(ctx, func(node link, opened func()) error {
 		m, err := c.join(ctx, node)
-		if err == errNoAssignments && hasJoined { // during an upgrade, another node can be newer
-			failure := *errNoAssignments
-			failure.canRetry = true
-			return &failure
-		} else if err != nil {
+		if err != nil {
 			return err
 		}
 		defer m.leave() // also after a panic
-		hasJoined = true
 		opened()
 		err = m.serve(ctx, recordsMax, handler)
 		var again rejoin
@@ -119,8 +110,8 @@ func (c *Consumer) setRunning(isRunning bool) (hasChanged bool) {
 }
 
 // Pause stops the records of these partitions, also after a reconnect. The member keeps the partitions.
-func (c *Consumer) Pause(partitions []Partition) error {
-	return c.changePaused(func() {
+func (c *Consumer) Pause(partitions []Partition) {
+	c.changePaused(func() {
 		for _, partition := range partitions {
 			c.paused[partition] = true
 		}
@@ -128,13 +119,13 @@ func (c *Consumer) Pause(partitions []Partition) error {
 }
 
 // PauseAll stops all records, also those of later partitions.
-func (c *Consumer) PauseAll() error {
-	return c.changePaused(func() { c.isAllPaused = true })
+func (c *Consumer) PauseAll() {
+	c.changePaused(func() { c.isAllPaused = true })
 }
 
 // Resume continues these partitions. After PauseAll, the member's other partitions stay paused, but later ones do not.
-func (c *Consumer) Resume(partitions []Partition) error {
-	return c.changePaused(func() {
+func (c *Consumer) Resume(partitions []Partition) {
+	c.changePaused(func() {
 		if c.isAllPaused && len(partitions) > 0 {
 			c.isAllPaused = false
 			for _, partition := range c.owned {
@@ -148,20 +139,16 @@ func (c *Consumer) Resume(partitions []Partition) error {
 }
 
 // ResumeAll ends all pauses.
-func (c *Consumer) ResumeAll() error {
-	return c.changePaused(func() { c.isAllPaused, c.paused = false, map[Partition]bool{} })
+func (c *Consumer) ResumeAll() {
+	c.changePaused(func() { c.isAllPaused, c.paused = false, map[Partition]bool{} })
 }
 
-func (c *Consumer) changePaused(change func()) error {
+func (c *Consumer) changePaused(change func()) {
 	c.state.Lock()
 	defer c.state.Unlock()
-	if c.member != nil && !c.member.canRewind {
-		return errNoAssignments
-	}
 	if change(); c.member != nil {
 		c.member.rewind()
 	}
-	return nil
 }
 
 func (c *Consumer) pausedMessage() *pb.Paused {

@@ -54,7 +54,8 @@ func TestPauseOutlivesAReconnect(t *testing.T) {
 	running := start(func() error {
 		return consumer.Run(ctx, onValue(func(value string) error {
 			if events.add(value); value == "a" {
-				return consumer.Pause([]Partition{{topic, 0}})
+				consumer.Pause([]Partition{{topic, 0}})
+				return nil
 			}
 			return nil
 		}).function())
@@ -66,7 +67,7 @@ func TestPauseOutlivesAReconnect(t *testing.T) {
 	events.await(t, "a assigned")
 	expect(t, must(consumer.Lag(ctx))[Partition{topic, 0}], "2")
 	events.add("resume")
-	check(t, consumer.Resume([]Partition{{topic, 0}}))
+	consumer.Resume([]Partition{{topic, 0}})
 	events.await(t, "b c")
 	stop()
 
@@ -80,7 +81,7 @@ func TestPauseOfAllBeginsBeforeTheFirstRecord(t *testing.T) {
 	var events list
 	consumer.OnAssigned = func([]Partition) { events.add("assigned") }
 	ctx, stop := limited(t)
-	check(t, consumer.PauseAll())
+	consumer.PauseAll()
 	running := start(func() error {
 		return consumer.Run(ctx, onValue(func(value string) error {
 			events.add(value)
@@ -90,10 +91,10 @@ func TestPauseOfAllBeginsBeforeTheFirstRecord(t *testing.T) {
 	})
 
 	events.await(t, "assigned")
-	check(t, consumer.Resume(nil))
+	consumer.Resume(nil)
 	must(consumer.Lag(ctx))
 	events.add("resume")
-	check(t, consumer.ResumeAll())
+	consumer.ResumeAll()
 
 	expect(t, []any{running.result(t), events.all()}, "[<nil> [assigned resume a]]")
 }
@@ -148,44 +149,12 @@ func TestCloseOfTheClientEndsItsReceivers(t *testing.T) {
 	}
 }
 
-// oldNode answers Consume as version 0.3 does, with one record.
-type oldNode struct {
-	pb.UnimplementedRecordServiceServer
-}
-
-func (oldNode) Consume(stream pb.RecordService_ConsumeServer) error {
-	_ = stream.Send(&pb.ConsumeResponse{MemberId: "m"})
-	_ = stream.Send(&pb.ConsumeResponse{Topic: "t", Records: []*pb.StoredRecord{{Record: &pb.Record{}}}})
-	for {
-		if request, err := stream.Recv(); err != nil {
-			return nil
-		} else if request.GetRewind() != nil {
-			return fmt.Errorf("unknown request")
-		}
-	}
-}
-
-func TestOldNodeServesOnlyPlainConsumers(t *testing.T) {
+func TestPreparesNoRecordOnAnOldNode(t *testing.T) {
 	listener, server := must(net.Listen("tcp", "127.0.0.1:0")), grpc.NewServer()
-	pb.RegisterRecordServiceServer(server, oldNode{})
 	start(func() error { return server.Serve(listener) })
 	defer server.Stop()
 	client, reports := reporting(t, Config{Addresses: listener.Addr().String(), IgnoreEnvironment: true})
-	consumer := client.NewConsumer(joining("t"))
-	ctx, stop := limited(t)
-	var failures []error
-
-	check(t, consumer.Run(ctx, func(ctx context.Context, _ Received) error {
-		failures = append(failures, consumer.PauseAll(), consumer.Seek(ctx))
-		stop()
-		return nil
-	}))
-	consumer.OnAssigned = func([]Partition) {}
-	failures = append(failures, consumer.Run(background, onValue(ignore).function()))
 	_, err := client.Prepare(background, "t", "g", &pb.Record{})
 
-	for _, err := range append(failures, err) {
-		expect(t, HasReason(err, "UNIMPLEMENTED"), "true")
-	}
-	expect(t, []any{len(failures), reports.all()}, "[3 []]")
+	expect(t, []any{HasReason(err, "UNIMPLEMENTED"), reports.all()}, "[true []]")
 }

@@ -17,7 +17,6 @@ type member struct {
 	ctx       context.Context // ends with the stream
 	cancel    func()
 	id        string
-	canRewind bool
 	announced []Partition // what the callbacks know
 	isLeaving bool
 
@@ -67,10 +66,7 @@ func (c *Consumer) join(ctx context.Context, node link) (_ *member, err error) {
 	}
 	c.state.Lock()
 	defer c.state.Unlock()
-	m.id, m.canRewind, c.open.PreviousMemberId = first.MemberId, first.Assignment != nil, first.MemberId
-	if !m.canRewind && (c.OnAssigned != nil || c.OnRevoked != nil || c.OnLost != nil || c.isAllPaused || len(c.paused) > 0) {
-		return nil, errNoAssignments
-	}
+	m.id, c.open.PreviousMemberId = first.MemberId, first.MemberId
 	c.member = m
 	m.add(first)
 	go m.read()
@@ -208,9 +204,6 @@ func (m *member) rewind(seeks ...*pb.SeekTarget) *rewind {
 }
 
 func (m *member) seek(ctx context.Context, targets []*pb.SeekTarget) error {
-	if !m.canRewind {
-		return errNoAssignments
-	}
 	// Seeks that share a rewind would fail together.
 	if !m.state.await(ctx, func() bool { return m.nextRewind == nil || m.nextRewind.seeks == nil || m.err != nil }) {
 		return expired(ctx.Err(), NotApplied)

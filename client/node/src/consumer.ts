@@ -4,7 +4,7 @@ import type { ConsumeResponse__Output as ConsumeResponse } from './generated/hol
 import { ConsumerGroupService, fromMillis, RecordService } from './api';
 import { check, checkInteger, checkMillis, checkOptions } from './checks';
 import type { Cluster } from './cluster';
-import { checkItems, closed, fromItem, HoldfastError, type WriteOutcome } from './errors';
+import { checkItems, closed, fromItem, type HoldfastError, type WriteOutcome } from './errors';
 import { type Input, INPUTS } from './inputs';
 import { raceable } from './iterator';
 import { Membership } from './membership';
@@ -53,8 +53,6 @@ interface Unit {
 
 const ACKNOWLEDGE_INTERVAL_MS = 100;
 const PROCESSING_TIMEOUT_MS = 300_000;
-
-const unimplemented = () => new HoldfastError('UNIMPLEMENTED', 'upgrade the cluster: this node has no pause, seek or events for partitions');
 
 /**
  * A member of a consumer group. A record counts as processed when the loop asks for the next one. An iterator cannot tell
@@ -119,7 +117,6 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
       while (!this.#member && !this.#failure && !this.stopped.aborted) await this.#changed.wait();
       if (this.#failure) throw this.#failure;
       if (this.stopped.aborted || isOver) throw closed('consumer');
-      if (!this.#member!.canRewind) throw unimplemented();
       await this.#member!.seek(target);
     }).finally(() => (isOver = true));
   }
@@ -135,7 +132,6 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
   }
 
   #setPaused(isPaused: boolean, partitions?: readonly TopicPartition[]): void {
-    if (this.#member?.canRewind === false) throw unimplemented();
     this.#paused.set(isPaused, partitions);
     this.#member?.rewind();
   }
@@ -144,14 +140,12 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
   async #read(): Promise<void> {
     if (this.#isReading) return;
     this.#isReading = true;
-    const { onAssigned, onRevoked } = this.options;
     const first = () => ({ open: { ...this.#open, paused: this.#paused.toApi([]) } });
     this.register();
     try {
       for await (const [response, stream] of this.cluster.stream(RecordService.Consume, first, { signal: this.stopped, onFailure: this.#lose })) {
         if (response.memberId) this.#member = new Membership(stream, response, this.#paused);
         if (!this.#member) continue;
-        if (!this.#member.canRewind && (onAssigned || onRevoked || !this.#paused.isEmpty)) throw unimplemented();
         this.#open.previousMemberId = this.#member.id;
         this.#member.receive(response);
         this.#changed.notify();

@@ -26,7 +26,6 @@ export class Membership {
   processed = 0;
   failure?: HoldfastError;
   readonly id: string;
-  readonly canRewind: boolean;
   /** Of the next record in the first response. */
   #index = 0;
   #begun = 0;
@@ -40,7 +39,6 @@ export class Membership {
 
   constructor(readonly stream: Stream<ConsumeRequest, ConsumeResponse>, first: ConsumeResponse, private readonly paused: PausedPartitions) {
     this.id = first.memberId;
-    this.canRewind = first.assignment !== null;
   }
 
   get isSilent(): boolean {
@@ -76,7 +74,7 @@ export class Membership {
   finish(outcome: WriteOutcome): void {
     if (outcome === 'APPLIED') {
       this.processed = this.#begun;
-    } else if (outcome === 'NOT_APPLIED' && this.canRewind) {
+    } else if (outcome === 'NOT_APPLIED') {
       this.#begun = this.processed;
       this.rewind();
     } else {

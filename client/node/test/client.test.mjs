@@ -134,20 +134,13 @@ test('opens a stream again, once, when its login has expired', async (t) => {
   assert.equal(calls, 2);
 });
 
-test('consumes from an old node, and refuses what that node lacks', async (t) => {
+test('prepares no record on a node that would publish it at once', async (t) => {
   setVariables(t, {});
   const server = new Server();
-  server.register('/holdfast.v1.RecordService/Consume', (call) => {
-    call.write(Buffer.of(0x0a, 1, 0x6d, 0x1a, 4, 0x1a, 0, 0x22, 0)); // a member id and an empty record, but no assignment
-    call.on('end', () => call.end()).resume();
-  }, (bytes) => bytes, (bytes) => bytes, 'bidi');
   const port = await promisify(server.bindAsync).call(server, '127.0.0.1:0', ServerCredentials.createInsecure());
   const client = connect(t, `127.0.0.1:${port}`);
   t.after(() => server.forceShutdown());
 
-  assert.equal((await collect(client.consumer('t', 'g'), 1)).length, 1);
-  await assert.rejects(client.consumer('t', 'g').seek(0), { reason: 'UNIMPLEMENTED' });
-  await assert.rejects(collect(client.consumer('t', 'g', { onRevoked() {} })), { reason: 'UNIMPLEMENTED' });
   await assert.rejects(client.prepare('t', 'g', {}), { reason: 'UNIMPLEMENTED', message: /WatchPrepared/ });
 });
 

@@ -11,7 +11,7 @@ from ._errors import closed_error, raise_item_errors
 from ._lifetime import Abandoned
 from ._link import SILENCE_SECONDS
 from ._log import log
-from ._membership import Member, Membership, old_node_error
+from ._membership import Member, Membership
 from ._records import Start, TopicPartition, new_group, to_start
 from ._streams import OnDeleted, raise_deleted
 from ._waiting import Steps, Wait, call_back
@@ -62,7 +62,7 @@ class BaseConsumer(Member):
         """The loop gets no further record of these partitions, or of any. The consumer keeps them."""
         chosen = self._resolve(partitions)
         with self._monitor:
-            self._check_rewind()
+            self._check_open()
             if len(self._paused | chosen) > _PAUSED_MAX:
                 raise ValueError(f"pause all partitions, or at most {_PAUSED_MAX}")
             self._set_paused(self._is_all_paused or partitions is None, self._paused | chosen)
@@ -71,7 +71,7 @@ class BaseConsumer(Member):
         """Ends the pause of these partitions, or of all."""
         chosen = self._resolve(partitions)
         with self._monitor:
-            self._check_rewind()
+            self._check_open()
             paused = self._paused | (self._membership.partitions if self._is_all_paused else frozenset())
             self._set_paused(False, set() if partitions is None else paused - chosen)
 
@@ -80,7 +80,7 @@ class BaseConsumer(Member):
         target: dict[str, object] = {"to": to_start(to), "topic": topic or self._only_topic(), "partition": partition}
         convert("SeekTarget", target)
         with self._monitor:
-            self._check_rewind()
+            self._check_open()
             self._seeks.append(target)
             self._rewind()
 
@@ -98,11 +98,9 @@ class BaseConsumer(Member):
             self._is_all_paused, self._paused = is_all, partitions
             self._rewind()
 
-    def _check_rewind(self) -> None:
+    def _check_open(self) -> None:
         if self._is_closing:
             raise closed_error()
-        if self._membership.id and not self._membership.can_rewind:
-            raise old_node_error()
 
     def _only_topic(self) -> str:
         if len(self._topics) != 1 or self._topics[0].endswith("*"):
@@ -173,7 +171,7 @@ class BaseConsumer(Member):
             if self._transaction == "open":
                 raise RuntimeError("end the transaction before the loop continues. For several records, use batches")
             leftovers, self._in_hand, self._transaction = self._in_hand, 0, None
-            if leftovers and self._membership.can_rewind:
+            if leftovers:
                 self._rewind()
 
     def _announce_loss(self) -> Steps[None]:

@@ -45,13 +45,10 @@ class ConsumedRecords:
     def end(self, outcome: Outcome, cause: BaseException | None) -> None:
         consumer = self._consumer
         with consumer._monitor:
-            was_sent = consumer._transaction == "committing"
             consumer._transaction = None if outcome == "APPLIED" else "aborted"
-            # Without a rewind, the records would keep an ownership that has ended.
-            is_stale = was_sent and not self._membership.can_rewind and not self._membership.has_ended
             if outcome == "APPLIED":
                 consumer.acknowledge()
-            elif outcome == "UNKNOWN" or is_stale:
+            elif outcome == "UNKNOWN":
                 consumer._leave()
             consumer._monitor.notify_all()
 

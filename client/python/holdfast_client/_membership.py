@@ -21,7 +21,6 @@ _FRESH_SECONDS = 5
 @dataclass
 class Membership:
     id: str = ""
-    can_rewind: bool = False  # a node of version 0.3 cannot
     partitions: frozenset[TopicPartition] = frozenset()
     assignments: int = 0
     handled_assignments: int = 0
@@ -31,10 +30,6 @@ class Membership:
     fresh_until: float = math.inf  # later, the node may be gone, and another member may have the records
     is_leaving: bool = False
     has_ended: bool = False
-
-
-def old_node_error() -> HoldfastError:
-    return HoldfastError("UNIMPLEMENTED", "NOT_APPLIED", "upgrade the nodes to use pause, seek or partition callbacks")
 
 
 class Member(RecordStream):
@@ -98,11 +93,6 @@ class Member(RecordStream):
         with self._monitor:
             if response.member_id:
                 self._last_member_id = membership.id = response.member_id
-                membership.can_rewind = response.HasField("assignment")
-                needs_rewinds = self._has_callbacks or self._is_all_paused or self._paused or self._seeks
-                if needs_rewinds and not membership.can_rewind:
-                    raise old_node_error()
-                membership.wants_rewind &= membership.can_rewind
             if response.HasField("rewound"):
                 membership.is_rewinding = False
                 del self._seeks[: membership.sent_seeks]
@@ -115,11 +105,10 @@ class Member(RecordStream):
                 if not self._has_callbacks:
                     membership.handled_assignments += 1
                     self._rewind()
-            if membership.can_rewind:
-                membership.fresh_until = monotonic() + _FRESH_SECONDS
+            membership.fresh_until = monotonic() + _FRESH_SECONDS
             is_unwanted = membership.wants_rewind or membership.is_rewinding or membership.is_leaving
-            # Only a node that can rewind limits the bytes that it sends ahead.
-            self._put([] if is_unwanted else items, size, waits_for_room=not membership.can_rewind)
+            # The node limits the bytes that it sends ahead.
+            self._put([] if is_unwanted else items, size, waits_for_room=False)
 
     def _requests(self, membership: Membership) -> Iterator[bytes]:
         """A thread of gRPC runs this. It acknowledges when `acknowledge` wakes it, and else ten times a second."""
@@ -129,7 +118,7 @@ class Member(RecordStream):
         sent, sent_deletions, is_last = 0, 0, False
 
         def can_rewind() -> bool:
-            return membership.wants_rewind and membership.can_rewind and not membership.is_rewinding
+            return membership.wants_rewind and bool(membership.id) and not membership.is_rewinding
 
         while not is_last:
             with self._monitor:

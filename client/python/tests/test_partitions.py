@@ -1,10 +1,6 @@
 """The callbacks of a consumer, and pause, seek and lag."""
 
-from unittest.mock import patch
-
 from support import PATIENCE, WithTopic, take, until
-
-from holdfast_client._api import encode
 
 
 class PartitionsTest(WithTopic):
@@ -91,17 +87,3 @@ class PartitionsTest(WithTopic):
         consumer.close()
 
         self.assertEqual(take(self.member(), 1), [1])
-
-    def test_only_consumes_on_a_node_without_assignments(self):
-        def as_an_old_node_reads_it(message, **fields):
-            fields.get("open", {}).pop("assignments", None)
-            return encode(message, **fields)
-
-        self.produce([0])
-        with patch("holdfast_client._membership.encode", as_an_old_node_reads_it):
-            consumer = self.member()
-            self.assertEqual(take(consumer, 1), [0])
-            with self.fails("UNIMPLEMENTED"):
-                consumer.pause()
-            with self.fails("UNIMPLEMENTED"):
-                self.member(events=[])
