@@ -7,7 +7,7 @@ from typing import Literal
 from ._api import convert
 from ._calls import Caller
 from ._checks import Seconds, check_functions
-from ._errors import closed_error, raise_item_errors
+from ._errors import raise_item_errors
 from ._lifetime import Abandoned
 from ._link import SILENCE_SECONDS
 from ._log import log
@@ -97,10 +97,6 @@ class BaseConsumer(Member):
         if (is_all, partitions) != (self._is_all_paused, self._paused):
             self._is_all_paused, self._paused = is_all, partitions
             self._rewind()
-
-    def _check_open(self) -> None:
-        if self._is_closing:
-            raise closed_error()
 
     def _only_topic(self) -> str:
         if len(self._topics) != 1 or self._topics[0].endswith("*"):

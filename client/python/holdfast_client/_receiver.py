@@ -107,6 +107,9 @@ class Receiver(Part, Generic[T]):
             count("limit", limit, 0)
         if idle_timeout is not None:
             duration("idle_timeout", idle_timeout)
+        self._check_open()
+
+    def _check_open(self) -> None:
         if self._is_closing:
             raise closed_error()
 

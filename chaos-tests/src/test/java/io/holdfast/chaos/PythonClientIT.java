@@ -1,5 +1,7 @@
 package io.holdfast.chaos;
 
+import static io.holdfast.chaos.PackageTests.find;
+import static io.holdfast.chaos.PackageTests.quoted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Installs the wheel of the Python package. Runs its tests and examples on a secured node, and its guide on a plain one. */
 class PythonClientIT extends HealthyCluster {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     /** Debian's Python has the oldest versions of grpcio and protobuf that the package supports. */
     private static final String OLDEST = "/usr/bin/python3";
 
@@ -153,17 +153,5 @@ class PythonClientIT extends HealthyCluster {
                 .as("the version in pyproject.toml")
                 .exists();
         assertThat(installed.resolve("site/holdfast_client/py.typed")).exists();
-    }
-
-    private static List<String> find(String pattern, String file) throws IOException {
-        return Pattern.compile(pattern)
-                .matcher(Files.readString(ROOT.resolve(file)))
-                .results()
-                .map(found -> found.group(1))
-                .toList();
-    }
-
-    private static String quoted(String file) {
-        return "'" + ROOT.resolve(file) + "'";
     }
 }

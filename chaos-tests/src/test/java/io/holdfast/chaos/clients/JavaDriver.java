@@ -161,7 +161,7 @@ final class JavaDriver implements Driver {
                 QueueSettings.of(task.topic(), task.group()),
                 TransactionSettings.of(task.group()),
                 1,
-                (record, results) -> results.send(ProducerRecord.of(task.group(), record.key(), record.value())))) {
+                (record, results) -> results.send(copyOf(record)))) {
             while (!isFinishing && worker.failure() == null) {
                 Thread.sleep(POLL.toMillis());
             }
