@@ -45,9 +45,7 @@ class ArchitectureTest {
             "io.holdfast.protocols.mqtt.retained..",
             "io.holdfast.protocols.mqtt.session..",
             "io.holdfast.protocols.pubsub.project..",
-            "io.holdfast.protocols.rabbitmq.channel..",
-            "io.holdfast.protocols.rabbitmq.exchange..",
-            "io.holdfast.protocols.rabbitmq.temporary..");
+            "io.holdfast.protocols.queues..");
 
     /** They only translate. A new package of a protocol is one of them. */
     private static final DescribedPredicate<JavaClass> CODECS = resideInAnyPackage(
@@ -65,7 +63,6 @@ class ArchitectureTest {
             "io.holdfast.node.gateway",
             "io.holdfast.protocols.kafka",
             "io.holdfast.protocols.pubsub.project",
-            "io.holdfast.protocols.rabbitmq.channel",
             "io.holdfast.node.message",
             "io.holdfast.node.subject.router",
             "io.holdfast.protocols.mqtt.session",
@@ -428,7 +425,7 @@ class ArchitectureTest {
                 "consumer",
                 "schedule",
                 "admin",
-                "records",
+                "thinclient",
                 "log",
                 "deletion",
                 "transaction",
@@ -466,9 +463,10 @@ class ArchitectureTest {
                         "node.gateway",
                         "protocols.mqtt.session",
                         "protocols.mqtt.retained",
-                        "protocols.rabbitmq.channel",
-                        "protocols.rabbitmq.temporary",
-                        "protocols.rabbitmq.exchange"));
+                        "protocols.queues.relay",
+                        "protocols.queues.channel",
+                        "protocols.queues.temporary",
+                        "protocols.queues.exchange"));
     }
 
     private static void checkOrder(String prefix, List<String> order) {

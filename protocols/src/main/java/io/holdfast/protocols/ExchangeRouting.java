@@ -4,8 +4,8 @@ import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.node.SubjectRouting;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.message.BrokerMessage;
-import io.holdfast.protocols.rabbitmq.exchange.route.RoutingTable;
-import io.holdfast.protocols.rabbitmq.exchange.route.SubjectMessages;
+import io.holdfast.protocols.queues.exchange.route.RoutingTable;
+import io.holdfast.protocols.queues.exchange.route.SubjectMessages;
 import io.holdfast.subject.RecordSubjects;
 
 /** Routes the records of subjects through {@code amq.topic}, without a node. */

@@ -12,15 +12,16 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.protocols.jms.JmsContext;
 import io.holdfast.protocols.jms.amqp10.Amqp10Gateway;
 import io.holdfast.protocols.jms.openwire.OpenWireGateway;
+import io.holdfast.protocols.queues.channel.Broker;
+import io.holdfast.protocols.queues.channel.DeadLetterPublisher;
+import io.holdfast.protocols.queues.channel.NodeConsumers;
+import io.holdfast.protocols.queues.exchange.ExchangeServices;
+import io.holdfast.protocols.queues.exchange.Topology;
+import io.holdfast.protocols.queues.relay.SubjectQueues;
+import io.holdfast.protocols.queues.temporary.TemporaryQueues;
 import io.holdfast.protocols.rabbitmq.amqp.AmqpGateway;
-import io.holdfast.protocols.rabbitmq.channel.Broker;
-import io.holdfast.protocols.rabbitmq.channel.DeadLetterPublisher;
-import io.holdfast.protocols.rabbitmq.channel.NodeConsumers;
-import io.holdfast.protocols.rabbitmq.exchange.ExchangeServices;
-import io.holdfast.protocols.rabbitmq.exchange.Topology;
 import io.holdfast.protocols.rabbitmq.management.ManagementGateway;
 import io.holdfast.protocols.rabbitmq.stomp.StompGateway;
-import io.holdfast.protocols.rabbitmq.temporary.TemporaryQueues;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -50,14 +51,8 @@ public final class RabbitMqPlugin implements ProtocolPlugin {
     public void start(ProtocolHost host) {
         CoreServices core = host.core();
         Broker started = host.started(
-                "broker",
-                new Broker(
-                        core.node(),
-                        startQueues(host),
-                        core.router(),
-                        core.bus(),
-                        core.api(),
-                        core.log().appends()));
+                "broker", new Broker(core.node(), startQueues(host), core.router(), core.bus(), core.api()));
+        host.started("relay", SubjectQueues.serve(started.parts(), core.log().appends()));
         broker = started;
         host.setBroker(started);
         ContentMemory memory = new ContentMemory(core.node().memory().share(MemoryUse.UNCOMMITTED));

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.holdfast.node.gateway.ClientSocket;
 import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.message.TypedValues;
-import io.holdfast.protocols.rabbitmq.channel.Broker;
+import io.holdfast.protocols.rabbitmq.RabbitMqVersion;
 import io.holdfast.v1.TypedValue;
 import io.netty.buffer.Unpooled;
 import java.util.LinkedHashMap;
@@ -97,7 +97,7 @@ final class AmqpHandshake {
         properties.put("cluster_name", TypedValues.of(clusterId));
         properties.put("platform", TypedValues.of("Holdfast"));
         properties.put("product", TypedValues.of(PRODUCT));
-        properties.put("version", TypedValues.of(Broker.RABBITMQ_VERSION));
+        properties.put("version", TypedValues.of(RabbitMqVersion.REPORTED));
         AmqpFrameWriter out =
                 AmqpOutput.method(0, AmqpMethod.CONNECTION_START).octet(0).octet(9);
         return FieldTables.write(out, properties)

@@ -8,7 +8,7 @@ import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway.Response;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Headers;
-import io.holdfast.protocols.rabbitmq.channel.Broker;
+import io.holdfast.protocols.rabbitmq.RabbitMqVersion;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ClusterServiceGrpc;
 import io.holdfast.v1.DescribeClusterRequest;
@@ -37,7 +37,7 @@ final class ClusterRoutes {
         return CompletableFuture.allOf(queues, exchanges, rates, connections).thenApply(ok -> {
             String node = nodeName(call.gateway().catalog().nodeId());
             ObjectNode overview = versions(call)
-                    .put("management_version", Broker.RABBITMQ_VERSION)
+                    .put("management_version", RabbitMqVersion.REPORTED)
                     .put("cluster_name", call.gateway().catalog().clusterId())
                     .put("node", node);
             ObjectNode totals = overview.putObject("object_totals")
@@ -65,7 +65,7 @@ final class ClusterRoutes {
 
     static ObjectNode versions(ManagementCall call) {
         return Json.object()
-                .put("rabbitmq_version", Broker.RABBITMQ_VERSION)
+                .put("rabbitmq_version", RabbitMqVersion.REPORTED)
                 .put("product_name", "Holdfast")
                 .put("product_version", call.gateway().version());
     }

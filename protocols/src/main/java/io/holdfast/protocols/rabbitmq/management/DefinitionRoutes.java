@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway.Response;
-import io.holdfast.protocols.rabbitmq.channel.Broker;
+import io.holdfast.protocols.rabbitmq.RabbitMqVersion;
 import io.holdfast.v1.Binding;
 import io.holdfast.v1.Exchange;
 import io.holdfast.v1.ListBindingsRequest;
@@ -39,7 +39,7 @@ final class DefinitionRoutes {
             Set<List<String>> exported = shared.stream()
                     .map(one -> List.of(one.getNamespace(), one.getName()))
                     .collect(Collectors.toSet());
-            ObjectNode file = ClusterRoutes.versions(call).put("rabbit_version", Broker.RABBITMQ_VERSION);
+            ObjectNode file = ClusterRoutes.versions(call).put("rabbit_version", RabbitMqVersion.REPORTED);
             OF_ROUTING.forEach(file::putArray);
             if (call.vhost().isEmpty()) {
                 file.putPOJO(

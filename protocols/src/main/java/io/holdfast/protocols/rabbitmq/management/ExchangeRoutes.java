@@ -8,7 +8,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway.Response;
 import io.holdfast.node.request.Page;
-import io.holdfast.protocols.rabbitmq.channel.ExchangeTypes;
+import io.holdfast.protocols.rabbitmq.ExchangeTypes;
 import io.holdfast.v1.DeclareExchangeRequest;
 import io.holdfast.v1.DeleteExchangeRequest;
 import io.holdfast.v1.Exchange;

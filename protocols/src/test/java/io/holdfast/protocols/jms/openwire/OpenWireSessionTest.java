@@ -22,7 +22,7 @@ import io.holdfast.node.message.BrowsedPage;
 import io.holdfast.node.message.ContentMemory;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.protocols.jms.JmsContext;
-import io.holdfast.protocols.rabbitmq.channel.ScriptedBroker;
+import io.holdfast.protocols.queues.channel.ScriptedBroker;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueCounts;
 import io.netty.buffer.ByteBuf;

@@ -21,7 +21,7 @@ import io.holdfast.node.message.BrokerDeclarations.Declared;
 import io.holdfast.node.message.ContentMemory;
 import io.holdfast.node.message.Credit;
 import io.holdfast.node.message.QueueConsumer;
-import io.holdfast.protocols.rabbitmq.channel.ScriptedBroker;
+import io.holdfast.protocols.queues.channel.ScriptedBroker;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueCounts;
 import io.netty.buffer.ByteBuf;

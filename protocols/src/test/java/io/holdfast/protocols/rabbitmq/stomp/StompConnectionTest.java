@@ -16,7 +16,7 @@ import io.holdfast.node.message.ContentMemory;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.message.TypedValues;
-import io.holdfast.protocols.rabbitmq.channel.ScriptedBroker;
+import io.holdfast.protocols.queues.channel.ScriptedBroker;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.QueueCounts;
 import io.holdfast.v1.TypedValue;

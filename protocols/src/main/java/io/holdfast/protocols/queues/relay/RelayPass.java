@@ -1,0 +1,221 @@
+package io.holdfast.protocols.queues.relay;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.memory.MemoryUse;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.relay.RelayRange;
+import io.holdfast.internal.v1.RelayTerms;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.subject.live.LiveMessage;
+import io.holdfast.node.subject.router.ReplicaRecords;
+import io.holdfast.node.task.FutureSequencer;
+import io.holdfast.protocols.queues.channel.BrokerContext;
+import io.holdfast.protocols.queues.channel.CopySender;
+import io.holdfast.protocols.queues.channel.MessageCopy;
+import io.holdfast.protocols.queues.channel.MessageSizes;
+import io.holdfast.protocols.queues.channel.PublishOutcome;
+import io.holdfast.record.LogRecord;
+import io.holdfast.subject.RecordSubjects;
+import io.holdfast.subject.Subject;
+import io.holdfast.v1.ErrorReason;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** One step of a {@link PartitionRelay}: reads some records, and sends their copies to the bound AMQP queues. */
+final class RelayPass {
+    /** Of the copies. A pass takes at least one record. */
+    private static final long BYTES_MAX = 1 << 20;
+
+    private final BrokerContext parts;
+    private final RelayRoutes routes;
+    private final PartitionReplica replica;
+    private final Predicate<MessageCopy> isWanted;
+    private final CopySender copySender;
+    private final FutureSequencer sequencer;
+    private final MemoryShare memory;
+    private final List<CompletableFuture<?>> sent = new ArrayList<>();
+    private final Map<Long, Miss> misses = new ConcurrentHashMap<>();
+    /** For {@link #image}. */
+    private final Map<RelayTerms, SubjectRoutes> routesByTerms = new HashMap<>();
+
+    private MetadataImage image;
+    private int recordsLeft;
+    private long bytesLeft = BYTES_MAX;
+    private long firstLeftOut = Long.MAX_VALUE;
+
+    /** Why {@link #firstLeftOut} cannot be sent; null if the pass has only reached its limits. */
+    private @Nullable Refusal obstacle;
+
+    /** The first record that a queue has not taken, but may take later. */
+    record Miss(String queue, long offset, PublishOutcome outcome) {
+        /** Whether the queue has refused it. Otherwise the queue has not answered. */
+        boolean isFull() {
+            return outcome != PublishOutcome.FAILED;
+        }
+
+        String why() {
+            return switch (outcome) {
+                case REFUSED, NO_ROOM -> "is full";
+                case READ_ONLY -> "is read-only";
+                case UNFIT -> "refuses the record as too large or invalid";
+                default -> "does not take them now";
+            };
+        }
+    }
+
+    /** @param misses by {@link #queueOf} */
+    record Result(long nextOffset, Map<Long, Miss> misses) {}
+
+    RelayPass(
+            BrokerContext parts,
+            RelayRoutes routes,
+            PartitionReplica replica,
+            Predicate<MessageCopy> isWanted,
+            int recordsMax) {
+        this.parts = parts;
+        this.routes = routes;
+        this.replica = replica;
+        this.isWanted = isWanted;
+        recordsLeft = recordsMax;
+        image = parts.node().state().image();
+        memory = parts.node().memory().share(MemoryUse.RELAYS);
+        copySender = parts.newCopySender(parts.node()::ownRequest);
+        sequencer = new FutureSequencer(parts.node().executor());
+    }
+
+    /** Identifies the queue of a copy: the id of its topic, or the negated id of a temporary queue. */
+    static long queueOf(MessageCopy copy) {
+        return copy instanceof MessageCopy.Logged logged
+                ? logged.topic().getTopicId()
+                : -((MessageCopy.Temporary) copy).queue().getQueueId();
+    }
+
+    /**
+     * Blocks for the disk.
+     *
+     * @param ranges of the records that are due; the first begins below {@code until}
+     * @throws Refusal if the records cannot be read, or the first cannot be sent
+     */
+    CompletableFuture<Result> run(List<RelayRange> ranges, long until) {
+        TopicRow topic = image.topic(replica.group().group().topicId());
+        long end = Math.min(until, ranges.get(ranges.size() - 1).until());
+        Deque<RelayRange> ahead = new ArrayDeque<>(ranges);
+        long read = topic == null
+                ? end
+                : ReplicaRecords.read(replica, ranges.get(0).from(), end, (record, offset) -> {
+                    while (ahead.element().until() <= offset) {
+                        ahead.remove();
+                    }
+                    if (recordsLeft <= 0 || bytesLeft <= 0) {
+                        firstLeftOut = Math.min(firstLeftOut, offset);
+                    } else if (offset >= ahead.element().from()) {
+                        relay(topic, ahead.element().terms(), record, offset);
+                    }
+                });
+        if (obstacle != null && firstLeftOut == ranges.get(0).from()) {
+            throw obstacle;
+        }
+        Result result = new Result(Math.min(read, firstLeftOut), misses);
+        return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new)).thenApply(ok -> result);
+    }
+
+    private void relay(TopicRow topic, RelayTerms terms, LogRecord record, long offset) {
+        Subject subject = replica.relay().subject(topic, terms, record);
+        if (subject == null) {
+            return;
+        }
+        LiveMessage message = new LiveMessage(
+                subject,
+                RecordSubjects.replyTo(record.headers()),
+                RecordSubjects.without(record),
+                topic.getName(),
+                LiveMessage.Origin.LOG);
+        List<MessageCopy> copies;
+        try {
+            copies = copies(message, terms).stream().filter(isWanted).toList();
+        } catch (Refusal invalid) {
+            stopAt(offset, invalid);
+            return;
+        }
+        if (copies.isEmpty()) {
+            return;
+        }
+        long bytes = MessageSizes.bytes(record, copies.size());
+        if (!memory.tryTake(bytes)) {
+            stopAt(
+                    offset,
+                    Refusal.of(
+                            ErrorReason.ERROR_REASON_OVERLOADED, "too many records are on their way to bound queues"));
+            return;
+        }
+        bytesLeft -= MessageSizes.bytes(record) * copies.size();
+        recordsLeft--;
+        CompletableFuture<PublishOutcome> all = CompletableFuture.completedFuture(PublishOutcome.GONE);
+        for (MessageCopy copy : copies) {
+            all = all.thenCombine(send(copy, offset), PublishOutcome::and);
+        }
+        sent.add(
+                all.whenComplete((outcome, failure) -> memory.release(bytes)).thenAccept(parts.metrics()::fromSubject));
+    }
+
+    private void stopAt(long offset, Refusal why) {
+        bytesLeft = 0;
+        firstLeftOut = offset;
+        obstacle = why;
+    }
+
+    /** Routes again if a route was removed meanwhile, because the search may have missed it. */
+    private List<MessageCopy> copies(LiveMessage message, RelayTerms terms) {
+        while (true) {
+            List<MessageCopy> copies = routesByTerms
+                    .computeIfAbsent(
+                            terms, absent -> routes.with(image, replica.relay().removedRoutes(image, terms)))
+                    .copies(message);
+            MetadataImage now = parts.node().state().image();
+            if (now.routesVersion() == image.routesVersion()) {
+                return copies;
+            }
+            image = now;
+            routesByTerms.clear();
+        }
+    }
+
+    /** A copy that its queue does not take is no loss: a later pass repeats it. */
+    private CompletableFuture<PublishOutcome> send(MessageCopy copy, long offset) {
+        MessageCopy repeatable = copy instanceof MessageCopy.Logged logged ? logged.withoutOverflow() : copy;
+        return copySender.send(sequencer, List.of(repeatable)).thenApply(outcome -> {
+            if (outcome == PublishOutcome.STORED || outcome == PublishOutcome.GONE || isFinal(copy, outcome)) {
+                return outcome;
+            }
+            misses.merge(
+                    queueOf(copy),
+                    new Miss(name(copy), offset, outcome),
+                    (one, other) -> one.offset < other.offset ? one : other);
+            return PublishOutcome.GONE;
+        });
+    }
+
+    /** Whether a copy that a temporary queue has not stored is not repeated. */
+    private boolean isFinal(MessageCopy copy, PublishOutcome outcome) {
+        // At level 3 a partition stores one cursor, so a new leader would repeat the backlog to all queues.
+        return copy instanceof MessageCopy.Temporary temporary
+                && (!image.supports(FeatureLevel.FOURTH) || temporary.isLastAnswer(outcome));
+    }
+
+    private static String name(MessageCopy copy) {
+        return copy instanceof MessageCopy.Logged logged
+                ? logged.topic().getName()
+                : ((MessageCopy.Temporary) copy).queue().getDeclaration().getName();
+    }
+}

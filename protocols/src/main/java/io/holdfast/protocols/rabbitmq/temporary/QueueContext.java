@@ -1,6 +1,0 @@
-package io.holdfast.protocols.rabbitmq.temporary;
-
-import io.holdfast.node.message.DeadLetterRoute;
-
-/** The services that all temporary AMQP and STOMP queues of a node share. */
-record QueueContext(QueueClock clock, QueueMemory memory, DeadLetterRoute deadLetters, TemporaryMetrics metrics) {}
