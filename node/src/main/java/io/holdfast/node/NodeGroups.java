@@ -274,6 +274,6 @@ final class NodeGroups {
                         threads.requests,
                         WallClock::millis,
                         base.registry.histogram("holdfast.schedule.lateness.millis")::update),
-                topicId -> state.image().topic(topicId));
+                topicId -> state.image().topicIncludingDeleted(topicId));
     }
 }

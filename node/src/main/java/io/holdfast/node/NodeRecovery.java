@@ -108,7 +108,7 @@ public final class NodeRecovery implements Closeable {
     public Plan plan() throws IOException {
         StoredMetadata stored = metadata();
         MetadataImage image = stored.image();
-        List<PartitionAssignment> partitions = image.topics().values().stream()
+        List<PartitionAssignment> partitions = image.topicsIncludingDeleted().values().stream()
                 .flatMap(topic -> topic.getAssignmentsList().stream())
                 .toList();
         long replicas = partitions.stream()
@@ -122,7 +122,7 @@ public final class NodeRecovery implements Closeable {
                 stored.last().index(),
                 Instant.ofEpochMilli(stored.nowMs()),
                 List.copyOf(image.nodes().keySet()),
-                image.topics().size(),
+                image.topicsIncludingDeleted().size(),
                 partitions.size(),
                 (int) replicas,
                 (int) unknown);

@@ -33,7 +33,7 @@ final class DrainCommands {
     private static DrainingGroupRow row(MetadataImage image, GroupRow group, long nowMs) {
         DrainingGroupRow.Builder row =
                 DrainingGroupRow.newBuilder().setGroup(group).setDeletedMs(nowMs);
-        TopicRow topic = Objects.requireNonNull(image.topic(group.getTopicId()));
+        TopicRow topic = Objects.requireNonNull(image.topicIncludingDeleted(group.getTopicId()));
         IntStream.range(0, topic.getAssignmentsCount()).forEach(row::addPartitions);
         DeclaredQueue queue = image.namespaces().queueOf(group);
         return queue == null
@@ -55,7 +55,7 @@ final class DrainCommands {
             return image;
         }
         Topics topics = image.section(Topics.class);
-        for (TopicRow topic : image.topics().values()) {
+        for (TopicRow topic : image.topicsIncludingDeleted().values()) {
             if (topic.getName().equals(Topics.drainingName(topic.getTopicId()))
                     && !topic.hasDeletedHome()
                     && image.draining().ofTopic(topic.getTopicId()).isEmpty()) {

@@ -43,7 +43,7 @@ final class EngineCommands {
             return image;
         }
         List<TopicRow> topics = new ArrayList<>();
-        for (TopicRow topic : image.topics().values()) {
+        for (TopicRow topic : image.topicsIncludingDeleted().values()) {
             TopicRow.Builder row = topic.toBuilder();
             for (PartitionAssignment.Builder partition : row.getAssignmentsBuilderList()) {
                 partition
@@ -91,7 +91,7 @@ final class EngineCommands {
             return with(image, name, decided);
         }
         MetadataImage after = with(image, name, decided.setEngine(target).setEngineSince(context.index()));
-        if (after.topics().values().stream()
+        if (after.topicsIncludingDeleted().values().stream()
                 .flatMap(topic -> topic.getAssignmentsList().stream())
                 .allMatch(partition -> partition.getEngine() == target)) {
             context.events().add("all partitions run on the engine " + Engines.name(target));
@@ -100,7 +100,7 @@ final class EngineCommands {
     }
 
     private MetadataImage with(MetadataImage image, PartitionName name, PartitionAssignment.Builder partition) {
-        TopicRow topic = image.topic(name.getTopicId());
+        TopicRow topic = image.topicIncludingDeleted(name.getTopicId());
         if (topic == null) {
             return image;
         }

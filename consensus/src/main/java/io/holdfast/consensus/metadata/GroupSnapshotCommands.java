@@ -45,7 +45,7 @@ final class GroupSnapshotCommands {
     }
 
     private GroupSnapshots begin(GroupSnapshotRow row) {
-        if (image.topic(row.getTopicId()) == null) {
+        if (image.topicIncludingDeleted(row.getTopicId()) == null) {
             context.refuse(MetadataResult.METADATA_RESULT_TOPIC_NOT_FOUND);
         } else if (snapshots.get(row.getSnapshot().getName()) != null) {
             context.refuse(MetadataResult.METADATA_RESULT_SNAPSHOT_EXISTS);

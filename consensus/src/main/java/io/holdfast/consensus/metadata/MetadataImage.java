@@ -142,7 +142,7 @@ public final class MetadataImage {
 
     /** The queue groups that need the records of a partition: those of its topic, and deleted ones that still drain it. */
     public List<GroupRow> groupsUsing(GroupId partition) {
-        TopicRow topic = topic(partition.topicId());
+        TopicRow topic = topicIncludingDeleted(partition.topicId());
         List<GroupRow> using = new ArrayList<>(topic == null ? List.of() : groups().of(topic.getName()));
         for (DrainingGroupRow row : draining().ofTopic(partition.topicId())) {
             if (row.getPartitionsList().contains(partition.partition())) {
@@ -214,29 +214,35 @@ public final class MetadataImage {
         return clusterNodes().rows();
     }
 
-    /** The topics, by name. */
+    /** The topics by name, without the deleted ones. */
     public NavigableMap<String, TopicRow> topics() {
+        return section(Topics.class).undeleted();
+    }
+
+    /** All topics that have replicas. A deleted topic can stay for a while, under a {@linkplain Topics#isDraining reserved name}. */
+    public NavigableMap<String, TopicRow> topicsIncludingDeleted() {
         return section(Topics.class).byName();
     }
 
+    /** A deleted topic has lost its name. Only its reserved name finds it, so that an operator can inspect it and remove it. */
     public @Nullable TopicRow topic(String name) {
-        return topics().get(name);
+        return topicsIncludingDeleted().get(name);
     }
 
-    /** The topic with this id as clients see it: null also while it {@linkplain Topics#isDraining stays after its deletion}. */
-    public @Nullable TopicRow visibleTopic(long topicId) {
-        TopicRow topic = topic(topicId);
+    /** Null if there is no such topic, or it was deleted. */
+    public @Nullable TopicRow topic(long topicId) {
+        TopicRow topic = topicIncludingDeleted(topicId);
         return topic == null || Topics.isDraining(topic.getName()) ? null : topic;
     }
 
-    /** The topic with this id; null if it does not exist any more. A deleted one can stay for a while: see {@link #visibleTopic}. */
-    public @Nullable TopicRow topic(long topicId) {
+    /** For the work that goes on while a deleted topic stays: its replicas, dead letters, relay and backups. */
+    public @Nullable TopicRow topicIncludingDeleted(long topicId) {
         return section(Topics.class).byId().get(topicId);
     }
 
-    /** Null if there is no such partition. */
+    /** Where the replicas are, also those of a deleted topic that stays. Null if there is no such partition. */
     public @Nullable PartitionAssignment partition(long topicId, int partition) {
-        TopicRow topic = topic(topicId);
+        TopicRow topic = topicIncludingDeleted(topicId);
         return topic == null || partition < 0 || partition >= topic.getAssignmentsCount()
                 ? null
                 : topic.getAssignments(partition);
@@ -296,7 +302,7 @@ public final class MetadataImage {
 
     /** Whether a node has, or may still have, a replica of any partition. */
     public boolean isUsed(int nodeId) {
-        return topics().values().stream()
+        return topicsIncludingDeleted().values().stream()
                 .flatMap(topic -> topic.getAssignmentsList().stream())
                 .anyMatch(assignment -> isUsed(assignment, nodeId));
     }
@@ -308,11 +314,8 @@ public final class MetadataImage {
 
     /** Whether a node is an intended member of a partition's group, or was one and the group has not confirmed its removal. */
     public boolean needs(GroupId group, int nodeId) {
-        TopicRow topic = topic(group.topicId());
-        if (topic == null || group.partition() >= topic.getAssignmentsCount()) {
-            return false;
-        }
-        return isUsed(topic.getAssignments(group.partition()), nodeId);
+        PartitionAssignment assignment = partition(group);
+        return assignment != null && isUsed(assignment, nodeId);
     }
 
     /**

@@ -21,7 +21,7 @@ public final class MetadataSizes {
     public static long of(MetadataImage image, int replicas) {
         long bytes =
                 (long) replicas * REPLICA_BYTES + (long) image.groups().all().size() * QUEUE_GROUP_BYTES;
-        for (TopicRow topic : image.topics().values()) {
+        for (TopicRow topic : image.topicsIncludingDeleted().values()) {
             bytes += topic.getSerializedSize() + (long) topic.getAssignmentsCount() * PARTITION_BYTES;
         }
         for (GroupRow group : image.groups().all()) {

@@ -37,7 +37,7 @@ final class MirrorCommands {
 
     private MetadataImage follow(FollowSourceCommand command) {
         boolean isNew = command.getEpoch() == 0;
-        if (!isNew && !Mirrors.accepts(image.topic(command.getTopicId()), command.getEpoch())) {
+        if (!isNew && !Mirrors.accepts(image.topicIncludingDeleted(command.getTopicId()), command.getEpoch())) {
             return mismatch();
         }
         CreateTopicCommand wanted = command.getTopic();

@@ -47,7 +47,7 @@ public record MirrorReports(Map<Long, MirrorReportRow> byTopicId) implements Met
                             .setCompleteMs(Math.max(known.getCompleteMs(), later.getCompleteMs()))
                             .build());
         }
-        rows.keySet().removeIf(id -> !Mirrors.isReadOnly(image.topic(id)));
+        rows.keySet().removeIf(id -> !Mirrors.isReadOnly(image.topicIncludingDeleted(id)));
         return new MirrorReports(Collections.unmodifiableMap(rows));
     }
 }

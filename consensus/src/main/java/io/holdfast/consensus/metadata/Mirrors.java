@@ -38,7 +38,7 @@ public final class Mirrors {
 
     /** Whether the source decides the group's position. Such a group delivers, pushes and expires nothing. */
     public static boolean pauses(MetadataImage image, GroupRow group) {
-        TopicRow topic = image.topic(group.getTopicId());
+        TopicRow topic = image.topicIncludingDeleted(group.getTopicId());
         return topic != null
                 && isReadOnly(topic)
                 && topic.getMirror().getQueueGroupsList().contains(group.getName());
@@ -46,7 +46,7 @@ public final class Mirrors {
 
     /** Whether the topic is a copy, and another copy from the same cluster or backup is being promoted. */
     public static boolean awaitsPromotions(MetadataImage image, long topicId) {
-        TopicRow topic = image.topic(topicId);
+        TopicRow topic = image.topicIncludingDeleted(topicId);
         String source = topic == null ? "" : topic.getMirror().getSource();
         String cluster = source.substring(0, source.lastIndexOf('/') + 1);
         return !cluster.isEmpty()

@@ -251,7 +251,7 @@ final class NodeCommands {
     private TopicRow.@Nullable Builder topic(Map<Long, TopicRow.Builder> changed, long topicId, int partition) {
         TopicRow.Builder topic = changed.get(topicId);
         if (topic == null) {
-            TopicRow row = image.topic(topicId);
+            TopicRow row = image.topicIncludingDeleted(topicId);
             if (row == null) {
                 return null;
             }

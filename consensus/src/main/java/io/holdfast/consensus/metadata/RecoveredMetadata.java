@@ -51,7 +51,7 @@ public final class RecoveredMetadata {
     public static MetadataImageRow withSkippedOffsets(MetadataImageRow recovered) throws IOException {
         MetadataImage image = MetadataImage.of(recovered);
         BeginRecoveryCommand.Builder begin = BeginRecoveryCommand.newBuilder().setSkip(Recoveries.SKIP_MIN);
-        for (TopicRow topic : image.topics().values()) {
+        for (TopicRow topic : image.topicsIncludingDeleted().values()) {
             for (int p = 0; p < topic.getAssignmentsCount(); p++) {
                 begin.addPartitionsBuilder()
                         .setExpectedRecovery(

@@ -78,7 +78,7 @@ public record Recoveries(List<ForgottenTransaction> forgotten) implements Metada
     /** The recoveries that are not complete. */
     public static Map<GroupId, PartitionRecovery> underWay(MetadataImage image) {
         Map<GroupId, PartitionRecovery> recoveries = new LinkedHashMap<>();
-        for (TopicRow topic : image.topics().values()) {
+        for (TopicRow topic : image.topicsIncludingDeleted().values()) {
             for (int p = 0; p < topic.getAssignmentsCount(); p++) {
                 if (isUnderWay(topic.getAssignments(p))) {
                     recoveries.put(

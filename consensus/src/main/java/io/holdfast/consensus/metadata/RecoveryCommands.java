@@ -49,7 +49,7 @@ final class RecoveryCommands {
         Map<Long, TopicRow.Builder> changed = new HashMap<>();
         for (PartitionToRecover planned : command.getPartitionsList()) {
             PartitionName name = planned.getName();
-            TopicRow topic = image.topic(name.getTopicId());
+            TopicRow topic = image.topicIncludingDeleted(name.getTopicId());
             PartitionAssignment before = image.partition(name.getTopicId(), name.getPartition());
             if (topic != null && before != null && before.getRecovery().getId() == planned.getExpectedRecovery()) {
                 PartitionRecovery.Builder recovery =
@@ -105,7 +105,7 @@ final class RecoveryCommands {
 
     private MetadataImage report(ReportSurvivorCommand command) {
         PartitionName name = command.getPartition();
-        TopicRow topic = image.topic(name.getTopicId());
+        TopicRow topic = image.topicIncludingDeleted(name.getTopicId());
         PartitionAssignment before = image.partition(name.getTopicId(), name.getPartition());
         if (topic == null || before == null || before.getRecovery().getId() != command.getRecovery()) {
             return image;

@@ -38,12 +38,12 @@ final class RelayDrainCommands {
         RelayDrainsCommand drains = command.getRelayDrains();
         List<TopicRow> changed = new ArrayList<>();
         for (long topicId : drains.getDrainedTopicIdsList()) {
-            TopicRow drained = image.topic(topicId);
+            TopicRow drained = image.topicIncludingDeleted(topicId);
             if (drained != null) {
                 changed.add(drained.toBuilder().clearDeletedHome().build());
             }
         }
-        TopicRow restored = image.topic(drains.getRestoredTopicId());
+        TopicRow restored = image.topicIncludingDeleted(drains.getRestoredTopicId());
         if (restored != null) {
             changed.add(restored.toBuilder().setHasRestoredRelay(true).build());
         }

@@ -10,14 +10,13 @@ public final class RelayedTopics {
 
     /** With the deleted ones that stay for such records. */
     public static Stream<TopicRow> of(MetadataImage image) {
-        return image.topics().values().stream().filter(topic -> topic.hasDeletedHome() || isRelayed(image, topic));
+        return image.topicsIncludingDeleted().values().stream()
+                .filter(topic -> topic.hasDeletedHome() || isRelayed(image, topic));
     }
 
     /** The deleted topics that stay for such records. It visits no topic of a user. */
     public static Stream<TopicRow> deleted(MetadataImage image) {
-        return image.topics().tailMap(Topics.drainingName(0)).values().stream()
-                .takeWhile(topic -> Topics.isDraining(topic.getName()))
-                .filter(TopicRow::hasDeletedHome);
+        return Topics.deleted(image.topicsIncludingDeleted()).values().stream().filter(TopicRow::hasDeletedHome);
     }
 
     /** Only MQTT sessions leave records for the relay in a home by name. */

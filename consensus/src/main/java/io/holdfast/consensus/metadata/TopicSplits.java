@@ -129,7 +129,7 @@ public final class TopicSplits {
     MetadataImage confirm(MetadataImage image, ConfirmSplitsCommand command) {
         MetadataImage after = image;
         for (ConfirmedSplit split : command.getConfirmedList()) {
-            TopicRow topic = after.topic(split.getTopicId());
+            TopicRow topic = after.topicIncludingDeleted(split.getTopicId());
             if (topic != null && topic.getSplitVersion() == split.getSplitVersion()) {
                 TopicRow confirmed = split.getIsOver()
                         ? over(topic, split)

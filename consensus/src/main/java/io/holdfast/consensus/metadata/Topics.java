@@ -15,18 +15,20 @@ import java.util.TreeMap;
 /**
  * The topics, by name and by id. Immutable.
  *
+ * @param undeleted {@code byName} without the deleted topics
  * @param nextId id of the next topic; ids increase and are never reused
  * @param hasDiscardedSchemas whether the topic of a schema registry was deleted
  */
 public record Topics(
         NavigableMap<String, TopicRow> byName,
+        NavigableMap<String, TopicRow> undeleted,
         Map<Long, TopicRow> byId,
         long nextId,
         SubjectHomes homes,
         boolean hasDiscardedSchemas)
         implements MetadataSection {
-    public static final Topics EMPTY =
-            new Topics(Collections.emptyNavigableMap(), Map.of(), 1, SubjectHomes.NONE, false);
+    public static final Topics EMPTY = new Topics(
+            Collections.emptyNavigableMap(), Collections.emptyNavigableMap(), Map.of(), 1, SubjectHomes.NONE, false);
 
     /** The system topic of consumer groups. */
     public static final String CONSUMER_GROUPS = "__consumer-groups";
@@ -42,6 +44,7 @@ public record Topics(
     static Topics of(MetadataImageRow snapshot) {
         return new Topics(
                         EMPTY.byName,
+                        EMPTY.undeleted,
                         EMPTY.byId,
                         Math.max(EMPTY.nextId, snapshot.getTopics().getNextId()),
                         EMPTY.homes,
@@ -59,11 +62,11 @@ public record Topics(
 
     @Override
     public Topics formedAt(long formedMs) {
-        return new Topics(byName, byId, Math.max(nextId, formedMs), homes, hasDiscardedSchemas);
+        return new Topics(byName, undeleted, byId, Math.max(nextId, formedMs), homes, hasDiscardedSchemas);
     }
 
     Topics withDiscardedSchemas() {
-        return new Topics(byName, byId, nextId, homes, true);
+        return new Topics(byName, undeleted, byId, nextId, homes, true);
     }
 
     Topics with(TopicRow row) {
@@ -82,6 +85,7 @@ public record Topics(
         }
         return new Topics(
                 names,
+                undeleted(names),
                 ids,
                 next,
                 homes.with(names, rows.stream().map(TopicRow::getName).toList()),
@@ -95,7 +99,21 @@ public record Topics(
         if (gone != null) {
             ids.remove(gone.getTopicId());
         }
-        return new Topics(names, ids, nextId, homes.with(names, List.of(name)), hasDiscardedSchemas);
+        return new Topics(names, undeleted(names), ids, nextId, homes.with(names, List.of(name)), hasDiscardedSchemas);
+    }
+
+    private static NavigableMap<String, TopicRow> undeleted(NavigableMap<String, TopicRow> all) {
+        if (deleted(all).isEmpty()) {
+            return all;
+        }
+        NavigableMap<String, TopicRow> rest = new TreeMap<>(all);
+        deleted(rest).clear();
+        return rest;
+    }
+
+    /** A view that visits no other topic. */
+    static Map<String, TopicRow> deleted(NavigableMap<String, TopicRow> all) {
+        return all.subMap(DRAINING, DRAINING + Character.MAX_VALUE);
     }
 
     /** Whether the partitions of this topic store the cluster's own state instead of records. */

@@ -55,7 +55,7 @@ public final class RelayCuts {
                 .getProgressBuilder()
                 .setPassedOffset(Math.min(end, row.getProgress().getPassedOffset()));
         row.getProgress().getLaggingMap().forEach((topicId, offset) -> {
-            TopicRow queue = image.topic(topicId);
+            TopicRow queue = image.topicIncludingDeleted(topicId);
             if (queue != null) {
                 progress.putLagging(topicId, Math.min(end, offset));
                 cut.putQueueTopics(topicId, queue.getName());

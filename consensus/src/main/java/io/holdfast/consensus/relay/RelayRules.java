@@ -5,7 +5,6 @@ import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
-import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.internal.v1.RelayTerms;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.record.LogRecord;
@@ -28,7 +27,7 @@ public final class RelayRules {
      */
     public static @Nullable RelayTerms ofAccepted(
             MetadataImage image, long topicId, long producerId, boolean isRouted) {
-        TopicRow topic = image.topic(topicId);
+        TopicRow topic = image.topicIncludingDeleted(topicId);
         boolean isOfOutbox = producerId >= ProducerIdSpace.OUTBOXES_FROM;
         if (topic == null || !(isOfOutbox || (!isRouted && listsSubjects(topic)))) {
             return null;
@@ -57,9 +56,7 @@ public final class RelayRules {
      */
     static @Nullable RelayTerms ofDue(MetadataImage image, long topicId, RelayTerms accepted) {
         TopicRow topic = image.topic(topicId);
-        return topic != null
-                        && !Topics.isDraining(topic.getName())
-                        && (accepted.getIsChecked() || listsSubjects(topic) || topic.getEndedClaimsCount() > 0)
+        return topic != null && (accepted.getIsChecked() || listsSubjects(topic) || topic.getEndedClaimsCount() > 0)
                 ? now(image, accepted.toBuilder())
                 : null;
     }

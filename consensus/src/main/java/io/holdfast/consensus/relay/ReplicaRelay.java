@@ -87,7 +87,7 @@ public final class ReplicaRelay extends ReplicaLeadership implements ReplicaComp
     /** False if no binding can take a waiting record to a queue. */
     public boolean mayHaveQueues() {
         MetadataImage image = metadata.get();
-        TopicRow topic = image.topic(replica().group().group().topicId());
+        TopicRow topic = image.topicIncludingDeleted(replica().group().group().topicId());
         return (topic != null && RelayedTopics.hasRoutes(image, topic))
                 || !replica().ask(RelayTable.TYPE, RelayTable::restoredRoutes).isEmpty();
     }

@@ -157,7 +157,7 @@ class TopologyCommandsTest {
 
         unbindAndDeleteTheHome();
 
-        assertThat(image.topics()).containsOnlyKeys("q");
+        assertThat(image.topicsIncludingDeleted()).containsOnlyKeys("q");
         assertThat(image.toRow(index, 1, 0).hasRemovedRoutes()).isFalse();
     }
 
@@ -176,7 +176,7 @@ class TopologyCommandsTest {
                         .addDrainedTopicIds(home.getTopicId())
                         .setUnusedRoutesVersion(version)));
 
-        assertThat(image.topics()).containsOnlyKeys("q");
+        assertThat(image.topicsIncludingDeleted()).containsOnlyKeys("q");
         assertThat(image.removedRoutes()).isEqualTo(new RemovedRoutes(List.of(), version));
     }
 
@@ -223,12 +223,16 @@ class TopologyCommandsTest {
         confirmDrain(group, 0);
         image = MetadataImage.of(image.toRow(index, 1, index));
 
-        assertThat(image.topics()).containsOnlyKeys(Topics.drainingName(topicId));
+        assertThat(image.topicsIncludingDeleted()).containsOnlyKeys(Topics.drainingName(topicId));
+        assertThat(image.topics()).isEmpty();
+        assertThat(image.topic(topicId)).isNull();
+        assertThat(image.topicIncludingDeleted(topicId)).isNotNull();
+        assertThat(image.partition(topicId, 1)).isNotNull();
         assertThat(image.groups().all()).isEmpty();
         assertThat(image.groupsUsing(GroupId.ofPartition(topicId, 0))).isEmpty();
         assertThat(image.groupsUsing(GroupId.ofPartition(topicId, 1))).containsExactly(group);
         confirmDrain(group, 1);
-        assertThat(image.topics()).isEmpty();
+        assertThat(image.topicsIncludingDeleted()).isEmpty();
         assertThat(image.draining().all()).isEmpty();
     }
 
@@ -260,7 +264,7 @@ class TopologyCommandsTest {
 
         delete(queue);
 
-        assertThat(image.topics()).isEmpty();
+        assertThat(image.topicsIncludingDeleted()).isEmpty();
         assertThat(image.groups().all()).isEmpty();
         assertThat(image.namespaces().logged()).isEmpty();
         assertThat(root().queue("jobs")).isNull();
@@ -272,7 +276,7 @@ class TopologyCommandsTest {
 
         delete(logged("/", "jobs", 0).getQueue());
 
-        assertThat(image.topics()).containsOnlyKeys("jobs.declared.dlq");
+        assertThat(image.topicsIncludingDeleted()).containsOnlyKeys("jobs.declared.dlq");
     }
 
     @Test
@@ -286,7 +290,7 @@ class TopologyCommandsTest {
         delete(attached);
         delete(shared);
 
-        assertThat(image.topics()).containsOnlyKeys("old", "shared");
+        assertThat(image.topicsIncludingDeleted()).containsOnlyKeys("old", "shared");
         assertThat(image.groups().all())
                 .singleElement()
                 .matches(group -> group.getName().equals("other"));

@@ -78,7 +78,7 @@ final class ClusterReport {
                         nodes.add(reachable(node, statuses.getOrDefault(node.getNodeId(), NodeStatus.newBuilder()))));
         DescribeClusterResponse.Builder response = DescribeClusterResponse.newBuilder();
         // Counting can read from disk, so it does not run on the thread that gets the answers of the nodes.
-        for (TopicRow topic : image.topics().values()) {
+        for (TopicRow topic : image.topicsIncludingDeleted().values()) {
             if (request.getReplicas() && (only.isEmpty() || only.contains(topic.getName()))) {
                 addReplicas(response, topic, !only.isEmpty(), maySee);
             }
@@ -98,7 +98,7 @@ final class ClusterReport {
     private void addHealth(DescribeClusterResponse.Builder response, boolean inDetail, Set<String> only) {
         MetadataImage image = state.image();
         Map<TopicPartition, GroupHealth> impaired = state.health().impaired();
-        PartitionCounts.add(response, image.topics().values(), impaired);
+        PartitionCounts.add(response, image.topicsIncludingDeleted().values(), impaired);
         response.setMetadata(toApi(state.health().of(GroupId.METADATA)));
         if (inDetail) {
             impaired.keySet().removeIf(partition -> !only.isEmpty() && !only.contains(partition.getTopic()));
@@ -133,7 +133,7 @@ final class ClusterReport {
 
     private static DrainingGroup toApi(DrainingGroupRow row, MetadataImage image) {
         GroupRow group = row.getGroup();
-        TopicRow topic = image.topic(group.getTopicId());
+        TopicRow topic = image.topicIncludingDeleted(group.getTopicId());
         return DrainingGroup.newBuilder()
                 .setName(row.hasQueue() ? row.getQueue().getName() : group.getTopic() + "/" + group.getName())
                 .setTopic(topic == null ? group.getTopic() : topic.getName())
@@ -165,7 +165,7 @@ final class ClusterReport {
                                 .setNode(RouteOperations.toApi(node))
                                 .setState(image.clusterNodes().state(node.getNodeId()))
                                 .setVotesOnMetadata(voters.contains(node.getNodeId()))));
-        for (TopicRow topic : image.topics().values()) {
+        for (TopicRow topic : image.topicsIncludingDeleted().values()) {
             for (PartitionAssignment assignment : topic.getAssignmentsList()) {
                 count(statuses, assignment);
             }

@@ -88,7 +88,7 @@ final class NodePlans {
         if (wanted != NodeState.NODE_STATE_DRAINING && wanted != NodeState.NODE_STATE_REMOVING) {
             return;
         }
-        for (TopicRow topic : image.topics().values()) {
+        for (TopicRow topic : image.topicsIncludingDeleted().values()) {
             for (int p = 0; p < topic.getAssignmentsCount(); p++) {
                 GroupId group = MetadataImage.group(topic, p);
                 String why = image.needs(group, node)
@@ -119,7 +119,7 @@ final class NodePlans {
     }
 
     private static TopicPartition name(MetadataImage image, long topicId, int partition) {
-        TopicRow topic = image.topic(topicId);
+        TopicRow topic = image.topicIncludingDeleted(topicId);
         return TopicPartition.newBuilder()
                 .setTopic(topic == null ? "" : topic.getName())
                 .setTopicId(topicId)

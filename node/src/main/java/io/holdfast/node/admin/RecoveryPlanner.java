@@ -73,8 +73,8 @@ final class RecoveryPlanner {
         image.nodes()
                 .values()
                 .forEach(node -> noteIfLost(MetadataImage.peer(node).name()));
-        for (TopicRow topic : image.topics().values()) {
-            if (later.topic(topic.getTopicId()) != null) {
+        for (TopicRow topic : image.topicsIncludingDeleted().values()) {
+            if (later.topicIncludingDeleted(topic.getTopicId()) != null) {
                 for (int p = 0; p < topic.getAssignmentsCount(); p++) {
                     examine(topic, p);
                 }

@@ -64,7 +64,7 @@ public final class RecoveryServices {
 
     private static ListSurvivorsResponse survivors(
             ClusterState state, ReplicaRecoveries replicas, ListSurvivorsRequest request) {
-        state.image().topics().values().stream()
+        state.image().topicsIncludingDeleted().values().stream()
                 .filter(topic -> topic.getVersion() <= request.getMetadataVersion())
                 .forEach(topic -> checkAdded(state, topic));
         ListSurvivorsResponse.Builder response = ListSurvivorsResponse.newBuilder();

@@ -157,7 +157,9 @@ public final class RouteOperations {
         image.nodes().values().forEach(node -> response.addNodes(toApi(node)));
         List<TopicRow> rows = new ArrayList<>();
         if (topics.isEmpty()) {
-            image.topics().values().stream().filter(row -> maySee(context, row)).forEach(rows::add);
+            image.topicsIncludingDeleted().values().stream()
+                    .filter(row -> maySee(context, row))
+                    .forEach(rows::add);
         } else {
             for (String name : topics) {
                 TopicRow row = image.topic(name);

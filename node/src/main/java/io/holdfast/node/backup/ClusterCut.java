@@ -108,7 +108,7 @@ final class ClusterCut {
 
     /** Those of users, and the deleted ones whose dead letters wait, or whose records may wait for bound queues. */
     private static List<TopicRow> topics(MetadataImage image) {
-        return image.topics().values().stream()
+        return image.topicsIncludingDeleted().values().stream()
                 .filter(topic -> !SchemaTopic.isRegistry(topic))
                 .filter(topic -> topic.hasDeletedHome() || isKept(image, topic))
                 .toList();

@@ -98,7 +98,7 @@ final class HoldOperations implements AutoCloseable {
     }
 
     CompletableFuture<ReadHeldResponse> read(RequestContext context, ReadHeldRequest request) {
-        TopicRow topic = node.state().image().topic(request.getTopicId());
+        TopicRow topic = node.state().image().topicIncludingDeleted(request.getTopicId());
         if (topic == null
                 || Integer.compareUnsigned(request.getPartition(), topic.getAssignmentsCount()) >= 0
                 || (Topics.isSystem(topic.getName()) && !Topics.isDraining(topic.getName()))) {

@@ -186,7 +186,7 @@ final class MirrorViews {
                                     .setFloor(GroupStart.of(group).in(replica.queues()))
                                     .build());
         }
-        TopicRow topic = node.state().image().topic(request.getTopicId());
+        TopicRow topic = node.state().image().topicIncludingDeleted(request.getTopicId());
         if (request.getWithNumbers() && topic != null) {
             response.getPartitionBuilder()
                     .setNumbers(MirroredNumbers.of(replica, topic).toByteString());

@@ -35,7 +35,7 @@ final class DescribedPartitions {
         }
         for (int i = 0; i < known.getOthersCount(); i++) {
             OffsetRow other = known.getOthers(i);
-            TopicRow topic = image.visibleTopic(other.getTopicId());
+            TopicRow topic = image.topic(other.getTopicId());
             if (topic != null) {
                 TopicPartition partition = name(topic, other.getPartition());
                 ConsumerGroupPartition owner = i < known.getOtherOwnersCount()
@@ -58,7 +58,7 @@ final class DescribedPartitions {
     void readAt(List<ConsumerGroupPositions> positions) {
         starts.clear();
         for (ConsumerGroupPositions position : positions) {
-            TopicRow topic = image.visibleTopic(position.getTopicId());
+            TopicRow topic = image.topic(position.getTopicId());
             for (int number = 0; topic != null && number < topic.getAssignmentsCount(); number++) {
                 TopicPartition partition = name(topic, number);
                 rows.putIfAbsent(partition, ConsumerGroupPartition.newBuilder().setPartition(partition));

@@ -204,10 +204,7 @@ public final class GroupAccess {
     }
 
     private Stream<TopicRow> existing(Collection<Long> topicIds) {
-        return topicIds.stream()
-                .distinct()
-                .map(id -> state.image().visibleTopic(id))
-                .filter(Objects::nonNull);
+        return topicIds.stream().distinct().map(id -> state.image().topic(id)).filter(Objects::nonNull);
     }
 
     private static Need read(String topic) {

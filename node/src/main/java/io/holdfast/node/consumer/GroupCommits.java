@@ -92,7 +92,7 @@ final class GroupCommits {
 
     private CompletableFuture<CommitOffsetResult> check(RequestContext context, OffsetCommit commit) {
         CommitOffsetResult valid = CommitOffsetResult.getDefaultInstance();
-        TopicRow topic = state.image().visibleTopic(topicId(commit));
+        TopicRow topic = state.image().topic(topicId(commit));
         int number = commit.getOwnership().getPartition().getPartition();
         if (topic == null || number >= topic.getAssignmentsCount()) {
             return CompletableFuture.completedFuture(valid); // no member owns it

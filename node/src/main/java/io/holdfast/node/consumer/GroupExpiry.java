@@ -85,13 +85,13 @@ final class GroupExpiry implements AutoCloseable {
         return Sets.union(group.readTopicIds(), group.committedTopicIds()).stream()
                         .allMatch(id -> id < image.nextTopicId())
                 && group.readTopicIds().stream()
-                        .map(id -> image.visibleTopic(id))
+                        .map(id -> image.topic(id))
                         .filter(Objects::nonNull)
                         .noneMatch(GroupAccess::keepsRecordsForGroups);
     }
 
     private static boolean hasOffsets(UnusedGroup group, MetadataImage image) {
-        return group.committedTopicIds().stream().anyMatch(id -> image.visibleTopic(id) != null);
+        return group.committedTopicIds().stream().anyMatch(id -> image.topic(id) != null);
     }
 
     private void delete(GroupId shard, UnusedGroup group, long tenure) {

@@ -94,7 +94,7 @@ public final class ImageTopics implements TopicSource {
     @Override
     public boolean isDeleted(long topicId) {
         MetadataImage image = state.image();
-        return topicId < image.nextTopicId() && image.visibleTopic(topicId) == null;
+        return topicId < image.nextTopicId() && image.topic(topicId) == null;
     }
 
     @Override

@@ -212,6 +212,6 @@ public final class RecordHolders {
 
     private TopicRow topic(PartitionReplica replica) {
         return Objects.requireNonNullElse(
-                state.image().topic(replica.group().group().topicId()), TopicRow.getDefaultInstance());
+                state.image().topicIncludingDeleted(replica.group().group().topicId()), TopicRow.getDefaultInstance());
     }
 }

@@ -84,8 +84,8 @@ public final class RelayDrains implements AutoCloseable {
 
     /** A record that is committed after the answer was not acknowledged before the removals in the image. Never fails. */
     private CompletableFuture<Void> ask(MetadataImage image, GroupId partition) {
-        boolean isDeleted =
-                Objects.requireNonNull(image.topic(partition.topicId())).hasDeletedHome();
+        boolean isDeleted = Objects.requireNonNull(image.topicIncludingDeleted(partition.topicId()))
+                .hasDeletedHome();
         long goal = isDeleted ? DRAINED : image.routesVersion();
         if (passed.getOrDefault(partition, 0L) >= goal) {
             return CompletableFuture.completedFuture(null);

@@ -56,7 +56,7 @@ public final class Catalog {
 
     /** Null if there is no such topic, or the caller may not see it. */
     public @Nullable TopicView find(RequestContext context, long topicId) {
-        return visible(context, state.image().visibleTopic(topicId));
+        return visible(context, state.image().topic(topicId));
     }
 
     /** The topic that stores a subject. Null if there is none, or the caller may not see it. */
@@ -115,7 +115,7 @@ public final class Catalog {
      * @throws Refusal if the caller may not see the topic. It does not name the topic
      */
     public @Nullable TopicView topic(RequestContext context, MethodDescriptor<?, ?> call, long topicId) {
-        TopicRow row = state.image().visibleTopic(topicId);
+        TopicRow row = state.image().topic(topicId);
         if (row == null) {
             return null;
         }

@@ -27,7 +27,7 @@ final class MissingCopies {
             return 0;
         }
         int missing = 0;
-        for (TopicRow topic : image.topics().values()) {
+        for (TopicRow topic : image.topicsIncludingDeleted().values()) {
             for (int p = 0; p < topic.getAssignmentsCount(); p++) {
                 // A topic that was created on a lone survivor has one copy too.
                 if ((isReturning || topic.getAssignments(p).hasRecovery())
@@ -40,7 +40,7 @@ final class MissingCopies {
     }
 
     private static boolean wasRecovered(MetadataImage image) {
-        return image.topics().values().stream()
+        return image.topicsIncludingDeleted().values().stream()
                 .flatMap(topic -> topic.getAssignmentsList().stream())
                 .anyMatch(PartitionAssignment::hasRecovery);
     }

@@ -124,7 +124,7 @@ final class ReplicaChecks {
             return added;
         }
         replicas.keySet().removeIf(group -> group.isPartition() && !image.needs(group, state.nodeId()));
-        for (TopicRow topic : image.topics().values()) {
+        for (TopicRow topic : image.topicsIncludingDeleted().values()) {
             for (int p = 0; p < topic.getAssignmentsCount(); p++) {
                 GroupId group = MetadataImage.group(topic, p);
                 if (image.needs(group, state.nodeId()) && !replicas.containsKey(group)) {
@@ -173,7 +173,7 @@ final class ReplicaChecks {
     }
 
     private boolean isFounder(GroupId group) {
-        TopicRow topic = image.topic(group.topicId());
+        TopicRow topic = image.topicIncludingDeleted(group.topicId());
         return topic != null && hasSelf(image.openingPeers(topic, group.partition(), metadata.self()));
     }
 

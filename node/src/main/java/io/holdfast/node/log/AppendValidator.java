@@ -198,7 +198,7 @@ public final class AppendValidator {
     /** The local replica. Fails if it does not lead, the disks have no room, or the topic is read-only. */
     PartitionReplica leader(GroupId group) {
         PartitionReplica replica = leaderWithSpace(group);
-        Mirrors.checkPromoted(state.image().topic(group.topicId()));
+        Mirrors.checkPromoted(state.image().topicIncludingDeleted(group.topicId()));
         return replica;
     }
 

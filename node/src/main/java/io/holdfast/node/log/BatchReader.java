@@ -30,7 +30,8 @@ public final class BatchReader {
      */
     public LogSlice read(PartitionReplica replica, long offset, long until, int bytesMax, ReadMemory memory) {
         LogSlice slice = replica.log().read(offset, until, Math.min(Reads.bytesMax(limits), bytesMax), memory);
-        int epoch = LeaderEpochs.of(state.image().topic(replica.group().group().topicId()));
+        int epoch = LeaderEpochs.of(
+                state.image().topicIncludingDeleted(replica.group().group().topicId()));
         if (epoch != LeaderEpochs.NONE) {
             ByteBuffer batch = slice.bytes().duplicate();
             for (BatchEntry entry : slice.batches()) {

@@ -319,7 +319,7 @@ public final class Reads {
     }
 
     SubjectSelection selection(GroupId group, List<String> filters) {
-        TopicRow topic = state.image().visibleTopic(group.topicId());
+        TopicRow topic = state.image().topic(group.topicId());
         if (topic == null) {
             state.checkNotDeleted(group);
             throw Refusal.later(

@@ -26,7 +26,7 @@ public final class Trims {
 
     /** Completes with the new start offset. While a holder keeps one of the records, it throws a refusal that callers retry. */
     public CompletableFuture<Long> trim(GroupId partition, long beforeOffset) {
-        AppendValidator.checkMayPurge(node.state().image().topic(partition.topicId()));
+        AppendValidator.checkMayPurge(node.state().image().topicIncludingDeleted(partition.topicId()));
         PartitionReplica replica = appends.leaderReplica(partition);
         replica.commands().checkTrim(beforeOffset); // first, because holders know only the records that are applied
         holders.obstacle(replica, Cause.TRIM, beforeOffset).ifPresent(hold -> {

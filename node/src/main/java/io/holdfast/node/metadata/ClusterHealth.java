@@ -153,7 +153,7 @@ public final class ClusterHealth {
     /** The partitions that are not healthy, with those of system topics. */
     public Map<TopicPartition, GroupHealth> impaired() {
         Map<TopicPartition, GroupHealth> impaired = new LinkedHashMap<>();
-        for (TopicRow topic : state.image().topics().values()) {
+        for (TopicRow topic : state.image().topicsIncludingDeleted().values()) {
             for (int p = 0; p < topic.getAssignmentsCount(); p++) {
                 GroupHealth health = of(MetadataImage.group(topic, p));
                 if (health.condition() != GroupCondition.GROUP_CONDITION_HEALTHY
@@ -179,7 +179,7 @@ public final class ClusterHealth {
             return new GroupHealth(replicas, voters, voters.size());
         }
         MetadataImage image = state.image();
-        TopicRow topic = image.topic(group.topicId());
+        TopicRow topic = image.topicIncludingDeleted(group.topicId());
         PartitionAssignment partition = image.partition(group);
         if (topic == null || partition == null) {
             return new GroupHealth(replicas, Set.of(), 0);

@@ -349,10 +349,8 @@ public final class ClusterState {
 
     /** The nodes of a partition's replicas, with the preferred leader first. */
     public List<Integer> placement(GroupId group) {
-        TopicRow topic = image.topic(group.topicId());
-        return topic == null || group.partition() >= topic.getAssignmentsCount()
-                ? List.of()
-                : topic.getAssignments(group.partition()).getReplicaNodesList();
+        PartitionAssignment partition = image.partition(group);
+        return partition == null ? List.of() : partition.getReplicaNodesList();
     }
 
     /** Whether a node does not answer. */
@@ -485,7 +483,7 @@ public final class ClusterState {
             return topic(name);
         }
         MetadataImage known = image;
-        TopicRow topic = known.topic(topicId);
+        TopicRow topic = known.topicIncludingDeleted(topicId);
         if (topic != null && topic.getName().equals(name)) {
             return topic;
         }
@@ -510,14 +508,16 @@ public final class ClusterState {
 
     /** Whether the topic of a partition was deleted. False if this node has not heard of the topic yet. */
     public boolean isDeleted(GroupId group) {
-        TopicRow topic = image.topic(group.topicId());
+        TopicRow topic = image.topicIncludingDeleted(group.topicId());
         return topic == null ? isRemoved(group) : Topics.isDraining(topic.getName());
     }
 
     /** Like {@link #isDeleted}, but false while the partition stays for its dead letters or for bound queues. */
     public boolean isRemoved(GroupId group) {
         MetadataImage known = image;
-        return group.topicId() > 0 && group.topicId() < known.nextTopicId() && known.topic(group.topicId()) == null;
+        return group.topicId() > 0
+                && group.topicId() < known.nextTopicId()
+                && known.topicIncludingDeleted(group.topicId()) == null;
     }
 
     private static Refusal deleted(String which) {

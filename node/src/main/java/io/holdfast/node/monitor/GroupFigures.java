@@ -141,7 +141,7 @@ public final class GroupFigures implements MultiCollector, AutoCloseable {
                 .add(one));
         Map<GroupId, Map<Name, Backlog>> looked = new HashMap<>();
         state.replicas().forEach((partition, replica) -> {
-            TopicRow topic = state.image().visibleTopic(partition.topicId());
+            TopicRow topic = state.image().topic(partition.topicId());
             if (topic != null && state.leads(replica)) {
                 Map<Name, Backlog> before = backlogs.getOrDefault(partition, Map.of());
                 Map<Name, Backlog> now = new HashMap<>();

@@ -24,7 +24,7 @@ final class ScheduledTopics {
     static void addLocal(ListBacklogsResponse.Builder answer, ClusterState state, Predicate<String> isWanted) {
         SortedMap<String, ScheduledBacklog> counts = new TreeMap<>();
         state.replicas().forEach((partition, replica) -> {
-            TopicRow topic = state.image().visibleTopic(partition.topicId());
+            TopicRow topic = state.image().topic(partition.topicId());
             long records =
                     topic != null && state.leads(replica) ? replica.schedule().records() : 0;
             if (topic != null && records > 0 && isWanted.test(topic.getName())) {

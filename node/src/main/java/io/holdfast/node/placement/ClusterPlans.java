@@ -70,7 +70,7 @@ public final class ClusterPlans {
             Function<GroupId, Set<Integer>> stoppedOn,
             Function<GroupId, Set<Integer>> behindOn) {
         List<PlannedPartition> partitions = new ArrayList<>();
-        for (TopicRow topic : image.topics().values()) {
+        for (TopicRow topic : image.topicsIncludingDeleted().values()) {
             for (int p = 0; p < topic.getAssignmentsCount(); p++) {
                 PartitionAssignment assignment = topic.getAssignments(p);
                 partitions.add(new PlannedPartition(

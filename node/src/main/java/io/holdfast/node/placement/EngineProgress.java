@@ -47,7 +47,7 @@ public record EngineProgress(PartitionEngine target, int done, List<Remaining> r
     public static EngineProgress of(ClusterState state, MetadataImage image, PartitionEngine target) {
         int done = 0;
         List<Remaining> remaining = new ArrayList<>();
-        for (TopicRow topic : image.topics().values()) {
+        for (TopicRow topic : image.topicsIncludingDeleted().values()) {
             for (int p = 0; p < topic.getAssignmentsCount(); p++) {
                 if (Engines.of(topic.getAssignments(p), state.formedWith()) == target) {
                     done++;

@@ -103,7 +103,7 @@ public final class HandOvers {
         }
         version = image.version();
         begun.clear();
-        for (TopicRow topic : image.topics().values()) {
+        for (TopicRow topic : image.topicsIncludingDeleted().values()) {
             for (int p = 0; p < topic.getAssignmentsCount(); p++) {
                 PartitionAssignment partition = topic.getAssignments(p);
                 if (partition.getHandOver() != 0) {

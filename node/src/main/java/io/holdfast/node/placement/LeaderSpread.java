@@ -56,7 +56,7 @@ final class LeaderSpread {
         });
         for (Map.Entry<GroupId, Long> leading : leadingSince.entrySet()) {
             PartitionReplica replica = replicas.get(leading.getKey());
-            TopicRow topic = image.topic(leading.getKey().topicId());
+            TopicRow topic = image.topicIncludingDeleted(leading.getKey().topicId());
             if (replica == null || topic == null || (!isFull && now - leading.getValue() < QUIET_NANOS)) {
                 continue;
             }

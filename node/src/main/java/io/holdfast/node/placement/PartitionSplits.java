@@ -42,7 +42,7 @@ final class PartitionSplits {
     }
 
     void keep(MetadataImage image) {
-        for (TopicRow topic : image.topics().values()) {
+        for (TopicRow topic : image.topicsIncludingDeleted().values()) {
             if (TopicKeys.hasGrown(topic)) {
                 keep(topic);
             }

@@ -145,7 +145,7 @@ public final class ReplicaReconciler implements Closeable {
         for (long id = Math.max(nextTopicId, image.nextTopicId() - REPLICAS_PER_CHANGE_MAX);
                 id < image.nextTopicId();
                 id++) {
-            TopicRow topic = image.topic(id);
+            TopicRow topic = image.topicIncludingDeleted(id);
             for (int p = 0; topic != null && p < topic.getAssignmentsCount(); p++) {
                 GroupId group = MetadataImage.group(topic, p);
                 if (topic.getAssignments(p).getReplicaNodesList().contains(state.nodeId())
@@ -165,7 +165,7 @@ public final class ReplicaReconciler implements Closeable {
         }
         boolean complete = true;
         Set<GroupId> wanted = new HashSet<>();
-        for (TopicRow topic : image.topics().values()) {
+        for (TopicRow topic : image.topicsIncludingDeleted().values()) {
             for (int p = 0; p < topic.getAssignmentsCount(); p++) {
                 if (topic.getAssignments(p).getReplicaNodesList().contains(state.nodeId())) {
                     GroupId group = MetadataImage.group(topic, p);
@@ -192,7 +192,7 @@ public final class ReplicaReconciler implements Closeable {
             if (wanted.contains(group) || group.topicId() >= image.nextTopicId()) {
                 continue;
             }
-            if (image.topic(group.topicId()) == null) {
+            if (image.topicIncludingDeleted(group.topicId()) == null) {
                 forget(group);
                 deletions.add(here.getValue());
             } else if (!image.needs(group, state.nodeId())) {

@@ -217,7 +217,7 @@ public final class TopicPlan {
     private static List<PartitionAssignment> place(
             MetadataImage image, ClusterState state, int partitions, int replicas) {
         List<PartitionAssignment> existing = new ArrayList<>();
-        image.topics().values().forEach(topic -> existing.addAll(topic.getAssignmentsList()));
+        image.topicsIncludingDeleted().values().forEach(topic -> existing.addAll(topic.getAssignmentsList()));
         List<NodeRow> takers = takers(image, state::isDownOrSick, replicas);
         return Placement.place(takers, state.space().all(), existing, partitions, Math.min(replicas, takers.size()));
     }

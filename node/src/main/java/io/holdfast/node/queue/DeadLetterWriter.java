@@ -56,7 +56,7 @@ final class DeadLetterWriter {
     }
 
     private CreateTopicCommand plan(MetadataImage image, String name, GroupRow group) {
-        TopicRow source = image.topic(group.getTopicId());
+        TopicRow source = image.topicIncludingDeleted(group.getTopicId());
         if (source == null) {
             throw Refusal.of(ErrorReason.ERROR_REASON_TOPIC_NOT_FOUND, "the topic was deleted");
         }

@@ -6,7 +6,6 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.FindHeldKeysRequest;
 import io.holdfast.internal.v1.ParentPartition;
 import io.holdfast.internal.v1.PartitionAssignment;
-import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import java.util.List;
 import java.util.Map;
@@ -81,15 +80,8 @@ public final class ParentGates {
         return here == null ? 0 : here.group().term();
     }
 
-    private @Nullable PartitionAssignment assignment(GroupId partition) {
-        TopicRow topic = state.image().topic(partition.topicId());
-        return topic == null || partition.partition() >= topic.getAssignmentsCount()
-                ? null
-                : topic.getAssignments(partition.partition());
-    }
-
     private @Nullable ParentPartition parent(GroupId partition) {
-        PartitionAssignment assignment = assignment(partition);
+        PartitionAssignment assignment = state.image().partition(partition);
         return assignment == null || !assignment.hasParent() ? null : assignment.getParent();
     }
 
@@ -97,7 +89,7 @@ public final class ParentGates {
     void round(Parents parents) {
         for (Gate gate : List.copyOf(asked)) {
             asked.remove(gate);
-            PartitionAssignment child = assignment(gate.partition);
+            PartitionAssignment child = state.image().partition(gate.partition);
             Object question = new Object();
             if (child != null && child.getParent().hasEndOffset() && questions.putIfAbsent(gate, question) == null) {
                 ask(parents, gate, child, question);

@@ -91,7 +91,8 @@ final class QueueTicker implements AutoCloseable {
         boolean includesHibernated = round++ % ROUNDS_PER_HIBERNATED_CHECK == 0;
         MetadataImage image = state.image();
         state.replicas().forEach((partition, replica) -> {
-            TopicRow topic = replica.isOpen() || includesHibernated ? image.topic(partition.topicId()) : null;
+            TopicRow topic =
+                    replica.isOpen() || includesHibernated ? image.topicIncludingDeleted(partition.topicId()) : null;
             if (topic != null && state.leads(replica)) {
                 Set<Long> groupIds = image.groupsUsing(partition).stream()
                         .filter(group -> GroupFilter.of(group.getConfig()).isSelective())

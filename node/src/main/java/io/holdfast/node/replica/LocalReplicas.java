@@ -245,7 +245,7 @@ public final class LocalReplicas {
                 throw new IOException(state.damaged().here().getOrDefault(group, "the last attempt failed"));
             }
             MetadataImage image = state.image();
-            if (identity.replica(group) == null && image.topic(group.topicId()) == null) {
+            if (identity.replica(group) == null && image.topicIncludingDeleted(group.topicId()) == null) {
                 throw new IOException("this node does not know its topic"); // it was just deleted, which is no damage
             }
             try {
@@ -285,7 +285,7 @@ public final class LocalReplicas {
     private ReplicaRow rowToOpenWith(MetadataImage image, GroupId group, PartitionEngine engine) throws IOException {
         ReplicaRow row = identity.replica(group);
         if (row == null) {
-            TopicRow topic = Objects.requireNonNull(image.topic(group.topicId()));
+            TopicRow topic = Objects.requireNonNull(image.topicIncludingDeleted(group.topicId()));
             List<Peer> peers = image.openingPeers(topic, group.partition(), self());
             row = hosts.withEngine(NodeIdentity.unopenedReplica(peers), engine);
             identity.storeReplica(group, row);
@@ -440,7 +440,7 @@ public final class LocalReplicas {
             try {
                 // A replica of a deleted topic looks damaged if the node was killed while it deleted the replica.
                 boolean damaged = state.damaged().here().containsKey(group)
-                        && state.image().topic(group.topicId()) != null;
+                        && state.image().topicIncludingDeleted(group.topicId()) != null;
                 state.removeReplica(group);
                 failedOpens.remove(group);
                 witnesses.forget(group);

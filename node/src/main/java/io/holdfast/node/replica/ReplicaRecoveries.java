@@ -267,7 +267,7 @@ public final class ReplicaRecoveries {
         List<DroppedRecords> all = new ArrayList<>();
         dropped.forEach((replica, ranges) -> {
             GroupId group = replica.group().group();
-            TopicRow topic = state.image().topic(group.topicId());
+            TopicRow topic = state.image().topicIncludingDeleted(group.topicId());
             if (topic != null) {
                 ranges.stream()
                         .limit(RANGES_LISTED)

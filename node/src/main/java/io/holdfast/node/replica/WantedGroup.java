@@ -18,7 +18,7 @@ public record WantedGroup(List<Peer> members, long unconfirmedChange) {
     static final WantedGroup NOTHING = new WantedGroup(List.of(), 0);
 
     public static WantedGroup of(MetadataImage image, GroupId group) {
-        TopicRow topic = image.topic(group.topicId());
+        TopicRow topic = image.topicIncludingDeleted(group.topicId());
         if (topic == null || group.partition() >= topic.getAssignmentsCount()) {
             return NOTHING;
         }

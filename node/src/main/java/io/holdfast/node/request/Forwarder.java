@@ -375,7 +375,7 @@ public final class Forwarder {
         }
 
         private int anyReplica(GroupId wanted) {
-            TopicRow topic = state.image().topic(wanted.topicId());
+            TopicRow topic = state.image().topicIncludingDeleted(wanted.topicId());
             if (topic == null) {
                 return 0;
             }
@@ -411,8 +411,7 @@ public final class Forwarder {
             if (!denied) {
                 return false;
             }
-            TopicRow topic = state.image().topic(group.topicId());
-            return topic != null && group.partition() < topic.getAssignmentsCount();
+            return state.image().partition(group) != null;
         }
 
         /** Records the leader that another node has named. If this node has no replica of the partition, it has no other source. */

@@ -186,7 +186,7 @@ final class LocalClients {
         for (HeldRecords.Entry entry : held) {
             HeldRecords.Place place = entry.place();
             GroupRow group = image.groups().get(place.groupId());
-            TopicRow topic = image.visibleTopic(group == null ? place.topicId() : group.getTopicId());
+            TopicRow topic = image.topic(group == null ? place.topicId() : group.getTopicId());
             HeldRecord.Builder record = status.addHeldRecordsBuilder()
                     .setHeldFor(Durations.fromMillis(Math.max(0, nowMs - entry.sinceMs())));
             if (topic != null && maySeeTopic(caller, topic.getName())) {

@@ -34,7 +34,7 @@ public final class TopicTraffic {
     public Map<String, Counts> byName(MetadataImage image) {
         Map<String, Counts> named = new TreeMap<>(Map.of("", others));
         byId.forEach((id, counts) -> {
-            TopicRow topic = image.visibleTopic(id);
+            TopicRow topic = image.topic(id);
             if (topic != null) {
                 named.put(topic.getName(), counts);
             } else if (id < image.nextTopicId()) {

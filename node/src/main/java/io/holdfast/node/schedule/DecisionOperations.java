@@ -101,7 +101,7 @@ final class DecisionOperations {
 
     private PreparedDecisions decisions(GroupId group) {
         MetadataImage image = node.state().image();
-        Mirrors.checkWritable(image.topic(group.topicId()));
+        Mirrors.checkWritable(image.topicIncludingDeleted(group.topicId()));
         if (image.holds().keepSchedules()) {
             throw BackupHolds.refusal();
         }

@@ -60,9 +60,8 @@ final class QuestionRounds implements AutoCloseable {
         Map<PartitionReplica, String> topics = new HashMap<>();
         for (PartitionReplica replica : node.state().openReplicas()) {
             if (replica.schedule().leads() && replica.schedule().prepared() > 0) {
-                TopicRow topic = node.state()
-                        .image()
-                        .visibleTopic(replica.group().group().topicId());
+                TopicRow topic =
+                        node.state().image().topic(replica.group().group().topicId());
                 if (topic != null && !Mirrors.isReadOnly(topic)) {
                     topics.put(replica, topic.getName());
                 }

@@ -52,7 +52,7 @@ final class ScheduleTicker implements AutoCloseable {
     }
 
     private boolean isReadOnly(GroupId group) {
-        return Mirrors.isReadOnly(state.image().topic(group.topicId()));
+        return Mirrors.isReadOnly(state.image().topicIncludingDeleted(group.topicId()));
     }
 
     private void activateHibernated() {

@@ -64,7 +64,7 @@ final class SchemaIds {
 
     static boolean hasForeignRecords(ClusterState state) {
         return ClusterIds.recoveries(state.clusterId()) > 0
-                || state.image().topics().values().stream()
+                || state.image().topicsIncludingDeleted().values().stream()
                         .anyMatch(topic -> topic.hasMirror()
                                 || topic.getAssignmentsList().stream().anyMatch(PartitionAssignment::hasRecovery));
     }

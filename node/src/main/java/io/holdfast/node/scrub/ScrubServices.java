@@ -122,7 +122,7 @@ public final class ScrubServices implements AutoCloseable {
     }
 
     private DamagedReplica damaged(GroupId group, String reason) {
-        TopicRow topic = node.state().image().topic(group.topicId());
+        TopicRow topic = node.state().image().topicIncludingDeleted(group.topicId());
         return DamagedReplica.newBuilder()
                 .setPartition(TopicPartition.newBuilder()
                         .setTopic(topic == null ? "" : topic.getName())

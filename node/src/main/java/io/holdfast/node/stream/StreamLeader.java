@@ -58,7 +58,10 @@ final class StreamLeader {
 
     private TopicRow topic() {
         return Objects.requireNonNullElse(
-                node.state().image().topic(replica.group().group().topicId()), TopicRow.getDefaultInstance());
+                node.state()
+                        .image()
+                        .topicIncludingDeleted(replica.group().group().topicId()),
+                TopicRow.getDefaultInstance());
     }
 
     /** Completes when all records are removed that the settings and the settlements so far do not keep. */

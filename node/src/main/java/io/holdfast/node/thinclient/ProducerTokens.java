@@ -71,7 +71,7 @@ final class ProducerTokens {
 
     /** The token for the request after this one. Never fails, because the records of this one may be stored. */
     CompletableFuture<ProducerToken> next(ProducerToken token, long sequence) {
-        TopicRow topic = node.state().image().visibleTopic(token.getTopicId());
+        TopicRow topic = node.state().image().topic(token.getTopicId());
         if (topic == null) {
             return CompletableFuture.completedFuture(token);
         }

@@ -105,7 +105,7 @@ public final class ForgottenTransactions {
     }
 
     private CompletableFuture<Void> recordAndAbort(GroupId group, OpenTransaction open) {
-        TopicRow topic = node.state().image().topic(group.topicId());
+        TopicRow topic = node.state().image().topicIncludingDeleted(group.topicId());
         if (topic == null) {
             return CompletableFuture.completedFuture(null);
         }

@@ -135,7 +135,7 @@ public final class MovingNode implements Closeable {
                                 100,
                                 MemoryBudget.ofThisHeap().state()),
                         new ScheduleResources(timer, System::currentTimeMillis, late -> {}),
-                        topicId -> state.image().topic(topicId)),
+                        topicId -> state.image().topicIncludingDeleted(topicId)),
                 new PartitionHost.PartitionSettings(1 << 20, 1 << 20, 1 << 20, MemoryShare.of(1 << 20)));
     }
 

@@ -49,7 +49,7 @@ public final class GatewayOffsets {
         return services.offsets().read(context, group).thenApply(all -> {
             Offsets named = new Offsets(new HashMap<>(), HashMultimap.create());
             all.committed().forEach((place, one) -> {
-                TopicRow topic = state.image().visibleTopic(place.topicId());
+                TopicRow topic = state.image().topic(place.topicId());
                 if (topic != null) {
                     named.committed
                             .computeIfAbsent(topic.getName(), name -> new HashMap<>())
@@ -57,7 +57,7 @@ public final class GatewayOffsets {
                 }
             });
             for (GroupOffsets.Place place : all.staged()) {
-                TopicRow topic = state.image().visibleTopic(place.topicId());
+                TopicRow topic = state.image().topic(place.topicId());
                 if (topic != null) {
                     named.staged.put(topic.getName(), place.partition());
                 }

@@ -66,7 +66,7 @@ public final class GatewayQueues {
     /** Null if there is no such queue group, or the caller may not see it. */
     public @Nullable Queue find(RequestContext context, long topicId, String group) {
         MetadataImage image = state.image();
-        TopicRow topic = image.visibleTopic(topicId);
+        TopicRow topic = image.topic(topicId);
         GroupRow row = topic == null ? null : image.groups().get(topic.getName(), group);
         return row != null && maySee(context, row) ? queue(row) : null;
     }
@@ -113,7 +113,7 @@ public final class GatewayQueues {
     public CompletableFuture<?> storeInterest(String group, Collection<Long> topicIds) {
         MetadataImage image = state.image();
         return GrpcFutures.all(topicIds.stream()
-                .map(id -> image.visibleTopic(id))
+                .map(id -> image.topic(id))
                 .filter(Objects::nonNull)
                 .filter(topic -> GroupAccess.keepsRecordsForGroups(topic)
                         && image.groups().get(topic.getName(), group) == null)
@@ -144,7 +144,7 @@ public final class GatewayQueues {
      * @throws Refusal if the caller may not read the topic, there is no such partition, or another node leads it
      */
     public @Nullable TopicView toPoll(RequestContext context, PartitionRef place) {
-        TopicRow topic = state.image().visibleTopic(place.topicId());
+        TopicRow topic = state.image().topic(place.topicId());
         if (topic == null) {
             return null;
         }
@@ -159,7 +159,7 @@ public final class GatewayQueues {
     /** The API's Settle for a topic that a request names by its id. Completes with null if there is none. */
     public CompletableFuture<@Nullable SettleResponse> settle(
             RequestContext context, long topicId, String group, List<Settlement> settlements) {
-        TopicRow topic = state.image().visibleTopic(topicId);
+        TopicRow topic = state.image().topic(topicId);
         if (topic == null || settlements.isEmpty()) {
             return CompletableFuture.completedFuture(topic == null ? null : SettleResponse.getDefaultInstance());
         }

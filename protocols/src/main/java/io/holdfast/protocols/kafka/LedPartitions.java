@@ -71,7 +71,7 @@ public final class LedPartitions {
 
     /** The same for a topic that a request names by its id; null if there is none. */
     public @Nullable LedTopic toRead(RequestContext context, long topicId) {
-        TopicRow row = state.image().visibleTopic(topicId);
+        TopicRow row = state.image().topic(topicId);
         return row == null ? null : toRead(context, row.getName());
     }
 

@@ -114,7 +114,7 @@ public final class HomeReads {
 
     /** By partition. None if the topic was deleted. Fails with UNAVAILABLE if a leader does not answer. */
     public CompletableFuture<List<Long>> offsets(long topicId, Start at) {
-        TopicRow topic = node.state().image().visibleTopic(topicId);
+        TopicRow topic = node.state().image().topic(topicId);
         if (topic == null) {
             return CompletableFuture.completedFuture(List.of());
         }
@@ -125,7 +125,7 @@ public final class HomeReads {
             if (failure == null && found.size() == partitions.size()) {
                 return found.stream().map(PartitionOffset::getOffset).toList();
             }
-            if (node.state().image().visibleTopic(topicId) == null) {
+            if (node.state().image().topic(topicId) == null) {
                 return List.of();
             }
             Refusal refusal = Refusal.of(

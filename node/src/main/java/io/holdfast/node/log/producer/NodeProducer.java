@@ -35,7 +35,7 @@ public final class NodeProducer {
     public NodeProducer(NodeContext node, NodeBatchSender sender, Timer timer) {
         this(
                 new TopicWriter.Resources(
-                        id -> node.state().image().visibleTopic(id),
+                        id -> node.state().image().topic(id),
                         sender,
                         node.config().limits(),
                         node.executor(),

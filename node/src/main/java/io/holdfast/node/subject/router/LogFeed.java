@@ -72,7 +72,7 @@ final class LogFeed implements NewRecords.Watcher, AutoCloseable {
 
     /** The subject of a record may have another home by now, or none. */
     private void deliver(long topicId, LogRecord record) {
-        TopicRow topic = state.image().visibleTopic(topicId);
+        TopicRow topic = state.image().topic(topicId);
         Subject subject = topic == null ? null : RecordSubjects.of(record, topic.getName());
         Home home = subject == null ? null : state.image().homes().of(subject);
         if (subject != null && home != null && home.topic().getTopicId() == topicId) {

@@ -64,7 +64,7 @@ final class WantedTopics implements LogListener {
     }
 
     private boolean ask(MetadataImage image, long topicId) {
-        TopicRow topic = image.visibleTopic(topicId);
+        TopicRow topic = image.topic(topicId);
         if (topic == null) {
             return false;
         }

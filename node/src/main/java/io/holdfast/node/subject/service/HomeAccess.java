@@ -65,7 +65,7 @@ public final class HomeAccess {
      */
     public Map<Long, Claims> claims(MetadataImage image, LongPredicate hasPosition, long sinceMs) {
         for (long id : followedByName) {
-            TopicRow topic = image.visibleTopic(id);
+            TopicRow topic = image.topic(id);
             if (topic != null) {
                 node.access().check(context, CALL, consuming(topic.getName()));
             }
@@ -85,8 +85,7 @@ public final class HomeAccess {
             }
             for (FormerHome former : formerHomes(image.homes(), filter)) {
                 if (former.endedMs() > sinceMs || hasPosition.test(former.topicId())) {
-                    claimed.computeIfAbsent(
-                                    former.topicId(), id -> listed(Objects.requireNonNull(image.visibleTopic(id))))
+                    claimed.computeIfAbsent(former.topicId(), id -> listed(Objects.requireNonNull(image.topic(id))))
                             .endedMs
                             .merge(former.filter(), former.endedMs(), Math::max);
                 }

@@ -146,7 +146,7 @@ public final class HomeOrder {
         // These two store a subject without listing it, so only the next home knows when it has left them.
         TopicRow fallback = image.topic(SubjectHomes.FALLBACK);
         Home named = image.homes().byName(record.subject.toString());
-        TopicRow topic = image.visibleTopic(topicId);
+        TopicRow topic = image.topic(topicId);
         if (topic != null && !topic.getName().equals(SubjectHomes.FALLBACK)) {
             if (fallback != null) {
                 moves.add(new Move(fallback.getTopicId(), topic.getClaimedMs()));

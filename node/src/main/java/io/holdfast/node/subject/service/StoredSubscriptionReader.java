@@ -96,7 +96,7 @@ final class StoredSubscriptionReader implements HomeOrder.Subscriber {
         if (image == known) {
             return;
         }
-        position.forget(id -> id < image.nextTopicId() && image.visibleTopic(id) == null);
+        position.forget(id -> id < image.nextTopicId() && image.topic(id) == null);
         for (Iterator<FollowedHome> all = homes.values().iterator(); all.hasNext(); ) {
             FollowedHome home = all.next();
             if (!position.has(home.topic().getTopicId())) {
@@ -109,7 +109,7 @@ final class StoredSubscriptionReader implements HomeOrder.Subscriber {
         claimed.forEach((id, claims) -> homes.computeIfAbsent(id, unknown -> newHome(claims.topic())));
         long nowMs = WallClock.millis();
         homes.forEach((id, home) -> {
-            TopicRow topic = image.visibleTopic(id);
+            TopicRow topic = image.topic(id);
             if (topic != null) {
                 position.offsets(id, topic.getAssignmentsCount());
                 home.subjects().update(claimed.get(id), nowMs);

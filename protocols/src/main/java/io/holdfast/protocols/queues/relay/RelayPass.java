@@ -108,7 +108,7 @@ final class RelayPass {
      * @throws Refusal if the records cannot be read, or the first cannot be sent
      */
     CompletableFuture<Result> run(List<RelayRange> ranges, long until) {
-        TopicRow topic = image.topic(replica.group().group().topicId());
+        TopicRow topic = image.topicIncludingDeleted(replica.group().group().topicId());
         long end = Math.min(until, ranges.get(ranges.size() - 1).until());
         Deque<RelayRange> ahead = new ArrayDeque<>(ranges);
         long read = topic == null

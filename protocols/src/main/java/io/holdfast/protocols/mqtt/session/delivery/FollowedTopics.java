@@ -91,12 +91,12 @@ final class FollowedTopics {
         }
         searched = image;
         claimed.keySet().forEach(id -> subjects.computeIfAbsent(id, first -> new HomeSubjects(EVERYTHING)));
-        subjects.keySet().removeIf(id -> image.visibleTopic(id) == null);
+        subjects.keySet().removeIf(id -> image.topic(id) == null);
         Map<Long, TopicRow> topics = new TreeMap<>();
         long nowMs = WallClock.millis();
         subjects.forEach((id, ofTopic) -> {
             ofTopic.update(claimed.get(id), nowMs);
-            topics.put(id, Objects.requireNonNull(image.visibleTopic(id)));
+            topics.put(id, Objects.requireNonNull(image.topic(id)));
         });
         TopicRow fallback = FallbackTopic.of(image);
         if (fallback != null) {

@@ -117,7 +117,7 @@ final class LogCopies {
     }
 
     private CompletableFuture<Void> searchPartition(List<Subject> subjects, long offset, RecordLocation end) {
-        TopicRow topic = resources.image().visibleTopic(end.topicId());
+        TopicRow topic = resources.image().topic(end.topicId());
         List<String> filters = subjects.stream()
                 .filter(open::containsKey)
                 .map(Subject::toString)

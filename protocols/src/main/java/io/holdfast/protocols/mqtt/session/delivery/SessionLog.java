@@ -179,7 +179,7 @@ final class SessionLog implements TopicCursor.Pages, HomeOrder.Subscriber {
                 cursor.update(topic, follower);
             }
         });
-        unused.keySet().removeIf(id -> resources.image().visibleTopic(id) == null);
+        unused.keySet().removeIf(id -> resources.image().topic(id) == null);
         lookUp();
         follower.resume();
     }

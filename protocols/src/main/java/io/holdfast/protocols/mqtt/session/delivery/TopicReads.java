@@ -128,7 +128,7 @@ final class TopicReads {
 
     /** Empty if the log no longer has the record. */
     CompletableFuture<Optional<LoggedMessage>> find(long topicId, int partition, long offset) {
-        TopicRow topic = state.image().visibleTopic(topicId);
+        TopicRow topic = state.image().topic(topicId);
         if (topic == null || partition >= topic.getAssignmentsCount()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
@@ -160,6 +160,6 @@ final class TopicReads {
     }
 
     void forgetDeletedTopics(MetadataImage image) {
-        endLookups.keySet().removeIf(id -> image.visibleTopic(id) == null);
+        endLookups.keySet().removeIf(id -> image.topic(id) == null);
     }
 }

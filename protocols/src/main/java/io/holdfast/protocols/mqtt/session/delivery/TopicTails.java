@@ -44,7 +44,7 @@ final class TopicTails {
 
     synchronized void tick(MetadataImage image) {
         tails.entrySet().removeIf(entry -> {
-            TopicRow topic = image.visibleTopic(entry.getKey());
+            TopicRow topic = image.topic(entry.getKey());
             boolean isOver = topic == null ? entry.getKey() < image.nextTopicId() : !users.contains(entry.getKey());
             if (isOver) {
                 entry.getValue().close();

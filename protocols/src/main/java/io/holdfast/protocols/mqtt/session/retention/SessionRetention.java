@@ -122,7 +122,7 @@ public final class SessionRetention implements SessionNeeds, AutoCloseable {
         Map<GroupId, Long> due = new HashMap<>();
         partitions.forEach((partition, overdue) -> {
             PartitionReplica replica = overdue.replica;
-            TopicRow topic = node.state().image().visibleTopic(partition.topicId());
+            TopicRow topic = node.state().image().topic(partition.topicId());
             if (topic == null
                     || topic.getConfig().equals(TopicConfig.getDefaultInstance())
                     || node.state().replica(partition) != replica
@@ -176,7 +176,7 @@ public final class SessionRetention implements SessionNeeds, AutoCloseable {
     private void check(GroupId partition, SessionPositions sessions, long untilOffset) throws InterruptedException {
         OverdueRecords overdue = Objects.requireNonNull(partitions.get(partition));
         MetadataImage image = node.state().image();
-        TopicRow topic = image.visibleTopic(partition.topicId());
+        TopicRow topic = image.topic(partition.topicId());
         try {
             if (topic != null) {
                 overdue.check(topic, new PartitionReaders(image, topic, overdue.replica, sessions), untilOffset);

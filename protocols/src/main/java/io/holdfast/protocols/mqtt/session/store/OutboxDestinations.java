@@ -72,13 +72,13 @@ final class OutboxDestinations implements OutboxTargets {
 
     /** @throws Refusal if the topic was deleted, or this node does not know it yet */
     private String name(PublishRequest batch) {
-        TopicRow topic = node.state().image().visibleTopic(batch.getTopicId());
+        TopicRow topic = node.state().image().topic(batch.getTopicId());
         return (topic == null ? node.state().topic("", batch.getTopicId()) : topic).getName();
     }
 
     @Override
     public CompletableFuture<Void> published(SessionMessage message, long topicId, PublishResult result) {
-        TopicRow topic = topicId == 0 ? null : node.state().image().visibleTopic(topicId);
+        TopicRow topic = topicId == 0 ? null : node.state().image().topic(topicId);
         return refusing(() -> homes.published(message, topic == null ? null : place(topic, result)));
     }
 

@@ -79,7 +79,7 @@ final class SessionBackups {
     }
 
     private @Nullable String nameOf(long topicId) {
-        TopicRow topic = node.state().image().visibleTopic(topicId);
+        TopicRow topic = node.state().image().topic(topicId);
         return topic == null ? null : topic.getName();
     }
 

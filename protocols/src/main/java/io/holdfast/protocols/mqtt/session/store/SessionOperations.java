@@ -118,7 +118,7 @@ final class SessionOperations {
 
     /** None for a topic that was deleted, or that the caller may not see. */
     private CompletableFuture<List<SessionPosition>> positions(RequestContext context, TopicOffsets offsets) {
-        TopicRow topic = node.state().image().visibleTopic(offsets.getTopicId());
+        TopicRow topic = node.state().image().topic(offsets.getTopicId());
         if (topic == null
                 || !node.access().maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic.getName())) {
             return CompletableFuture.completedFuture(List.of());
