@@ -8,5 +8,3 @@ lint:
 breaking:
   # What breaks generated code, JSON or the wire.
   use: [PACKAGE]
-  # api.binpb has no go_package, and buf takes its addition for a change. Remove this line when you record the next release.
-  except: [FILE_SAME_GO_PACKAGE]
