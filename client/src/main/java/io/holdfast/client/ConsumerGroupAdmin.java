@@ -115,7 +115,6 @@ public final class ConsumerGroupAdmin {
                 .setConfig(ConsumerGroupMessages.toProto(config))
                 .setPlanOnly(true)
                 .build();
-        Plans.check(() -> calls.repeat(
-                ConsumerGroupServiceGrpc::newBlockingStub, service -> service.createConsumerGroup(request)));
+        calls.repeat(ConsumerGroupServiceGrpc::newBlockingStub, service -> service.createConsumerGroup(request));
     }
 }

@@ -152,7 +152,7 @@ public final class ExchangeAdmin {
                 .setIfUnused(ifUnused)
                 .setPlanOnly(true)
                 .build();
-        Plans.check(() -> repeat(service -> service.deleteExchange(request)));
+        repeat(service -> service.deleteExchange(request));
     }
 
     /**
@@ -256,7 +256,7 @@ public final class ExchangeAdmin {
                 .setIfEmpty(ifEmpty)
                 .setPlanOnly(true)
                 .build();
-        Plans.check(() -> repeat(service -> service.deleteQueue(request)));
+        repeat(service -> service.deleteQueue(request));
     }
 
     public void bind(Binding binding) {

@@ -1,6 +1,5 @@
 package io.holdfast.client;
 
-import io.holdfast.record.HeaderNames;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,7 @@ record PreparedSend(String group, ProducerRecord record, CompletableFuture<Prepa
     @Override
     public void onCompletion(@Nullable RecordPosition position, @Nullable HoldfastException failure) {
         if (failure != null) {
-            unstored.fail(result, explained(failure));
+            unstored.fail(result, failure);
         } else if (position == null || position.scheduleId().isEmpty()) {
             unstored.fail(
                     result,
@@ -28,15 +27,5 @@ record PreparedSend(String group, ProducerRecord record, CompletableFuture<Prepa
             Instant time = Instant.ofEpochMilli(position.appendTimeMs());
             result.complete(new PreparedRecord(position.scheduleId(), record.messageId(), group, time, record));
         }
-    }
-
-    /** An older node asks for a delivery time. A user who followed that advice would publish the record without a decision. */
-    private static HoldfastException explained(HoldfastException refusal) {
-        return refusal.getMessage().contains("set the header " + HeaderNames.DELIVER_AT_MS)
-                ? new HoldfastException(
-                        refusal.reason(),
-                        refusal.outcome(),
-                        "upgrade the nodes, and raise the feature level: prepared records need level 4")
-                : refusal;
     }
 }

@@ -88,22 +88,15 @@ public final class QueueGroupAdmin {
 
     /** Replaces the configuration of a group, which takes effect at once. The group keeps its subjects; other ones are refused. */
     public QueueGroup update(String topic, String name, QueueGroupConfig config) {
-        UpdateQueueGroupRequest.Builder request = UpdateQueueGroupRequest.newBuilder()
+        return update(replacement(topic, name, config).build());
+    }
+
+    private static UpdateQueueGroupRequest.Builder replacement(String topic, String name, QueueGroupConfig config) {
+        return UpdateQueueGroupRequest.newBuilder()
                 .setTopic(topic)
                 .setName(name)
-                .setConfig(QueueGroupMessages.toProto(config));
-        try {
-            return update(request.setUpdateMask(QueueGroupMessages.allSettings(config))
-                    .build());
-        } catch (HoldfastException e) {
-            // An older node does not know all names, and no group of its cluster has those settings.
-            if (e.reason() != ErrorReason.INVALID_REQUEST
-                    || !String.valueOf(e.getMessage()).contains("update_mask")) {
-                throw e;
-            }
-            return update(request.setUpdateMask(QueueGroupMessages.firstSettings(request.getConfig()))
-                    .build());
-        }
+                .setConfig(QueueGroupMessages.toProto(config))
+                .setUpdateMask(QueueGroupMessages.allSettings(config));
     }
 
     private QueueGroup update(UpdateQueueGroupRequest request) {
@@ -328,18 +321,11 @@ public final class QueueGroupAdmin {
                 .setConfig(QueueGroupMessages.toProto(config))
                 .setPlanOnly(true)
                 .build();
-        Plans.check(() ->
-                calls.repeat(QueueGroupServiceGrpc::newBlockingStub, service -> service.createQueueGroup(request)));
+        calls.repeat(QueueGroupServiceGrpc::newBlockingStub, service -> service.createQueueGroup(request));
     }
 
     /** Throws what {@link #update(String, String, QueueGroupConfig)} would throw, and changes nothing. */
     public void validateUpdate(String topic, String name, QueueGroupConfig config) {
-        Plans.check(() -> update(UpdateQueueGroupRequest.newBuilder()
-                .setTopic(topic)
-                .setName(name)
-                .setConfig(QueueGroupMessages.toProto(config))
-                .setUpdateMask(QueueGroupMessages.allSettings(config))
-                .setPlanOnly(true)
-                .build()));
+        update(replacement(topic, name, config).setPlanOnly(true).build());
     }
 }

@@ -119,32 +119,17 @@ public final class TopicAdmin {
                 .setName(name)
                 .setConfig(TopicMessages.toProto(config))
                 .setUpdateMask(TopicMessages.allSettings(config));
-        return updateKnown(request.build());
-    }
-
-    private Topic updateKnown(UpdateTopicRequest request) {
-        try {
-            return update(request);
-        } catch (HoldfastException e) {
-            if (e.reason() != ErrorReason.INVALID_REQUEST || !e.getMessage().contains("update_mask")) {
-                throw e;
-            }
-            // An older node refuses names of settings that it does not know.
-            return updateKnown(request.toBuilder()
-                    .setUpdateMask(TopicMessages.forOlderNodes(request.getUpdateMask(), request.getConfig())
-                            .orElseThrow(() -> e))
-                    .build());
-        }
+        return update(request.build());
     }
 
     /** Throws what {@link #update(String, TopicConfig)} would throw, and changes nothing. */
     public void validateUpdate(String name, TopicConfig config) {
-        Plans.check(() -> updateKnown(UpdateTopicRequest.newBuilder()
+        update(UpdateTopicRequest.newBuilder()
                 .setName(name)
                 .setConfig(TopicMessages.toProto(config))
                 .setUpdateMask(TopicMessages.allSettings(config))
                 .setPlanOnly(true)
-                .build()));
+                .build());
     }
 
     private Topic update(UpdateTopicRequest request) {

@@ -68,22 +68,10 @@ class ProducerFateTest {
     }
 
     @Test
-    void shouldNotLetAnOlderNodePublishAPreparedRecord() {
-        node.publish = (request, to) -> {
-            if (!request.getScheduled()) {
-                store(request, to);
-                return;
-            }
-            to.onNext(PublishStreamResponse.newBuilder()
-                    .setCorrelationId(request.getCorrelationId())
-                    .setError(ScriptedNode.error(ErrorReason.INVALID_REQUEST, WriteOutcome.NOT_APPLIED).toBuilder()
-                            .setMessage("set the header holdfast-deliver-at-ms of each record in a scheduled batch"))
-                    .build());
-        };
+    void shouldRefuseToPrepareARecordWithADeliveryTime() {
         Producer producer = client.newProducer();
         ProducerRecord record = ProducerRecord.of("t", null, new byte[1]);
 
-        assertThatThrownBy(() -> producer.prepare("shop", record).join()).hasMessageContaining("upgrade the nodes");
         assertThatThrownBy(() -> producer.prepare("shop", record.withDeliverAt(Instant.EPOCH))
                         .join())
                 .hasMessageContaining("no delivery time");

@@ -50,12 +50,6 @@ public final class QueueGroupMessages {
         });
     }
 
-    /** Like {@link #allSettings}, for an older node, which refuses the names of later settings. Those are named only if they are set. */
-    public static FieldMask firstSettings(QueueConfig config) {
-        return mask(field -> field.getNumber() < QueueConfig.SUBJECTS_FIELD_NUMBER
-                || config.getAllFields().containsKey(field));
-    }
-
     /** Names the fields that have another value. */
     public static FieldMask difference(QueueConfig before, QueueConfig after) {
         return mask(field -> !before.getField(field).equals(after.getField(field))

@@ -9,11 +9,9 @@ import io.holdfast.client.Partitioner;
 import io.holdfast.client.SettledRetention;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
-import io.holdfast.v1.Common;
 import io.holdfast.v1.Route;
 import io.holdfast.v1.SplitOff;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -21,7 +19,7 @@ import java.util.function.Predicate;
 public final class TopicMessages {
     private TopicMessages() {}
 
-    /** Names each setting, but those that the creation decides only if they are set. Older nodes do not know them. */
+    /** Names each setting, but those that the creation decides only if they are set. */
     public static FieldMask allSettings(TopicConfig config) {
         return mask(field -> switch (field.getNumber()) {
             case io.holdfast.v1.TopicConfig.PARTITIONER_FIELD_NUMBER -> config.partitioner() != Partitioner.RANGES;
@@ -29,21 +27,6 @@ public final class TopicMessages {
             case io.holdfast.v1.TopicConfig.EPHEMERAL_FIELD_NUMBER -> config.ephemeral();
             default -> true;
         });
-    }
-
-    /** The mask without the settings of its highest feature level; empty if the configuration sets one of them, or none would be left. */
-    public static Optional<FieldMask> forOlderNodes(FieldMask mask, io.holdfast.v1.TopicConfig config) {
-        List<FieldDescriptor> named = mask.getPathsList().stream()
-                .map(config.getDescriptorForType()::findFieldByName)
-                .toList();
-        int highest = named.stream().mapToInt(TopicMessages::level).max().orElse(0);
-        return highest == 0 || config.getAllFields().keySet().stream().anyMatch(field -> level(field) == highest)
-                ? Optional.empty()
-                : Optional.of(mask(field -> named.contains(field) && level(field) < highest));
-    }
-
-    private static int level(FieldDescriptor field) {
-        return field.getOptions().getExtension(Common.featureLevel);
     }
 
     /** Names the fields that have another value. */
