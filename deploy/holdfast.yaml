@@ -106,15 +106,12 @@ raft:
   checkpoint-entries: 20000
   # A partition also writes a checkpoint after this time, if anything has changed.
   checkpoint-interval: 60s
-  # Size of the files of a Raft log that is not in a journal. They contain the headers of entries, and the batches of an entry if
-  # these have at most 32 KiB together. The log is deleted by whole files.
+  # Size of the files of the metadata group's Raft log. The log is deleted by whole files. It does not affect partitions.
   log-segment-size: 1MiB
-  # Number of entries before the last checkpoint that stay in a Raft log that is not in a journal. A replica that is further behind
-  # copies a checkpoint. These entries keep copies of small batches even after their records are deleted: on a quiet partition, until
-  # the topic is deleted.
+  # Number of entries before the last checkpoint that stay in the metadata group's Raft log. A replica that is further behind
+  # copies a checkpoint. For partitions, see partitions.journal-size.
   log-entries-kept: 10000
-  # Whether the partitions on Ratis keep their Raft logs in one journal, with one flush for all. It needs feature level 4. A log moves
-  # there when its replica next opens, and never moves back. false: the other logs keep files of their own, which is much slower.
+  # Has no effect: each partition keeps its Raft log in a journal. With false, the node logs a warning when it starts.
   journal: true
 
 partitions:
@@ -125,8 +122,7 @@ partitions:
   engine: ratis
   # For the shared engine: number of threads that replicate partitions, at most 16. Each has its own journal. 0: one for every four
   # processors, at least 1 and at most 4. Nodes may have different values. A change affects only new replicas.
-  # Several loops need feature level 2, and each keeps up to 64 MiB of entries in the heap. After you lower the number, the other
-  # loops keep their replicas.
+  # Each loop keeps up to 64 MiB of entries in the heap. After you lower the number, the other loops keep their replicas.
   loops: 0
   # Size of the entries that each journal keeps. Ratis has one journal, and the shared engine one for each loop. A replica that is
   # further behind copies a checkpoint. A restart reads the whole journal. Under load, each journal can take twice this space.
@@ -144,8 +140,8 @@ partitions:
   # apart. 0s: never.
   hibernate-after: 30s
   # Number of partitions that can be active on this node at the same time. The node refuses further ones (OVERLOADED) until
-  # others hibernate. Outside a journal, each has a buffer of limits.batch-size. 0: as many as have room for their buffers in
-  # half of the JVM's direct memory, at most one for each MiB of heap, and at most 4,096.
+  # others hibernate. 0: half of the JVM's direct memory divided by limits.batch-size,
+  # at most one for each MiB of heap, and at most 4,096.
   open-max: 0
 
 storage:

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
                     + " The shared engine needs free disk space of twice partitions.journal-size for each loop.",
             "",
             "A node has outgrown Ratis if, for four of the last five minutes, at least 16 partitions took"
-                    + " records and two waited for their turn or for a slow entry, or three quarters of partitions.open-max were active."
+                    + " records and two waited for a slow entry, or three quarters of partitions.open-max were active."
         })
 final class EngineCommand implements Callable<Integer> {
     private static final long POLL_MS = 500;

@@ -73,8 +73,8 @@ class FixtureWriterTest {
     }
 
     /**
-     * The journal of Ratis, with small and large entries that no checkpoint has. The first start writes Ratis' files, the second moves their
-     * entries, and the third begins a file that says where the log ends.
+     * The journal of Ratis, with small and large entries that no checkpoint has. Each later start begins a file that says where the
+     * log ends. In a version that obeys {@code raft.journal}, the first start writes Ratis' files, and the second moves their entries.
      */
     @Test
     void writeRaftJournal() throws Exception {

@@ -13,19 +13,18 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Measures the Raft logs and the replicated state of a node for its memory budget, on one thread. */
+/** Measures the replicated state of a node for its memory budget, on one thread. */
 final class MemoryChecks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryChecks.class);
     private static final long INTERVAL_MS = 500;
 
-    private final Runnable checkRaftLogs;
     private final ClusterState state;
     private final StateMemory memory;
     private final ReplicaSizes replicas;
     private final Future<?> checks;
 
-    MemoryChecks(Runnable checkRaftLogs, ClusterState state, StateMemory memory, ScheduledExecutorService thread) {
-        this.checkRaftLogs = checkRaftLogs;
+    MemoryChecks(ClusterState state, StateMemory memory, ScheduledExecutorService thread) {
+
         this.state = state;
         this.memory = memory;
         this.replicas = new ReplicaSizes(memory);
@@ -34,7 +33,7 @@ final class MemoryChecks implements AutoCloseable {
 
     private void check() {
         try {
-            checkRaftLogs.run();
+
             memory.set(
                     StateKind.METADATA,
                     MetadataSizes.of(state.image(), state.replicas().size()));

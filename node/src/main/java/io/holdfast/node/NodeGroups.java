@@ -3,7 +3,6 @@ package io.holdfast.node;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.consumer.ConsumerGroupResources;
 import io.holdfast.consensus.memory.MemoryUse;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.partition.PartitionComponents;
@@ -110,7 +109,6 @@ final class NodeGroups {
                 base.memory,
                 new RatisJournal.Setup(
                         JournalSettings.ofSize(config.journalBytes(), config.journalRetention()),
-                        () -> config.usesRaftJournal() && base.format.supports(FeatureLevel.FOURTH),
                         events::onJournalFailure));
         steps.started("raft", raft);
         raft.onSocket(base.server.sockets()::add);
@@ -201,7 +199,7 @@ final class NodeGroups {
                 state,
                 threads.reconciler);
         recoveries = new ReplicaRecoveries(hibernation.replicas(), hosts, partitions, base.identity, state);
-        steps.started("memory checks", new MemoryChecks(raft::checkMemory, state, base.memory.state(), threads.memory));
+        steps.started("memory checks", new MemoryChecks(state, base.memory.state(), threads.memory));
         hibernation.restore();
         steps.started(
                 "known commits", new KnownCommits(base.data.resolve("commits"), state, metadata, replicas.witnesses()));

@@ -4,7 +4,6 @@ import io.holdfast.consensus.engine.JournalFolders;
 import io.holdfast.consensus.engine.LoopAssignment;
 import io.holdfast.consensus.engine.SharedHosts;
 import io.holdfast.consensus.engine.member.Timing;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.consensus.ratis.host.RatisHost;
@@ -75,9 +74,7 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
                     }
                 },
                 onJournalFailure::accept);
-        LoopAssignment choice =
-                new LoopAssignment(config.partitionLoops(), () -> state.image().supports(2));
-        SharedHosts host = new SharedHosts(setup, folders, choice);
+        SharedHosts host = new SharedHosts(setup, folders, new LoopAssignment(config.partitionLoops()));
         host.refuse(base.identity::isRemoved);
         running = host;
         passMetadata();
@@ -95,12 +92,6 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
             host.know(state.image().nodes().values().stream()
                     .map(MetadataImage::peer)
                     .toList());
-            if (state.image().supports(FeatureLevel.SECOND)) {
-                host.writeLargeEntriesOnce();
-            }
-            if (base.format.supports(FeatureLevel.FOURTH)) {
-                host.recordEnds();
-            }
         }
     }
 

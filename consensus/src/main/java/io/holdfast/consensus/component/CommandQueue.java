@@ -99,11 +99,6 @@ public final class CommandQueue<R extends CommandQueue.Request, A extends Messag
         default boolean awaitsAppends() {
             return false;
         }
-
-        /** See {@link CommandSource#attractsAppends}. */
-        default boolean attractsAppends() {
-            return false;
-        }
     }
 
     /** A command, and the handler for its result. */
@@ -268,11 +263,6 @@ public final class CommandQueue<R extends CommandQueue.Request, A extends Messag
     @Override
     public boolean awaitsAppends() {
         return decider.awaitsAppends();
-    }
-
-    @Override
-    public boolean attractsAppends() {
-        return decider.attractsAppends();
     }
 
     @Override

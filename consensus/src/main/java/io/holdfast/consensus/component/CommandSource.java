@@ -24,7 +24,4 @@ public interface CommandSource {
      * then proposes them. Returns at once.
      */
     boolean delaysAppends();
-
-    /** Whether small appends may wait for this source's next command, to share its entry. */
-    boolean attractsAppends();
 }

@@ -92,7 +92,7 @@ final class HeldEntries {
 
     private @Nullable ByteBuffer withoutPayload(Entry entry) {
         boolean mayBeLarge = entry.command().remaining() >= large.payloadBytesMin();
-        PayloadStore store = mayBeLarge && large.isAllowed() && !large.holdsTooMuch() ? machine.payloadStore() : null;
+        PayloadStore store = mayBeLarge && !large.holdsTooMuch() ? machine.payloadStore() : null;
         return store == null ? null : store.withoutPayload(entry.command(), large.payloadBytesMin());
     }
 

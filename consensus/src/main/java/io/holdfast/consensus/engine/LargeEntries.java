@@ -18,7 +18,7 @@ final class LargeEntries {
     private final int payloadBytesMin;
     private final Executor threads;
     private final Set<GroupId> groups = ConcurrentHashMap.newKeySet();
-    private volatile boolean isAllowed;
+
     /** For the loop. */
     private long heldBytes;
 
@@ -36,15 +36,6 @@ final class LargeEntries {
 
     Executor threads() {
         return threads;
-    }
-
-    /** Any thread. */
-    void allow() {
-        isAllowed = true;
-    }
-
-    boolean isAllowed() {
-        return isAllowed;
     }
 
     /** Takes note that the journal has an entry of the group without its payload. */

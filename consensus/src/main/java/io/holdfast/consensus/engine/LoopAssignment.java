@@ -4,7 +4,6 @@ import io.holdfast.consensus.raft.GroupId;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 
 /**
  * Decides which loop of a node runs a Raft group. A replica stays with the journal that has its log and its votes, so nothing else is stored.
@@ -12,19 +11,13 @@ import java.util.function.BooleanSupplier;
  */
 public final class LoopAssignment {
     private final int count;
-    private final BooleanSupplier maySpread;
-    /** Replicas whose loop does not follow from their id. */
+
+    /** The replicas that the start has found in the journals. */
     private final Map<GroupId, Integer> fixed = new ConcurrentHashMap<>();
 
-    private volatile boolean spreads;
-
-    /**
-     * @param count number of loops for new replicas
-     * @param maySpread false while an earlier version may open the data directory, because that reads only the first journal
-     */
-    public LoopAssignment(int count, BooleanSupplier maySpread) {
+    /** @param count number of loops for new replicas */
+    public LoopAssignment(int count) {
         this.count = count;
-        this.maySpread = maySpread;
     }
 
     int count() {
@@ -41,24 +34,13 @@ public final class LoopAssignment {
         }
     }
 
-    /** The loop for a replica on this node. */
-    synchronized int choose(GroupId group) {
-        if (count > 1 && !spreads) {
-            spreads = maySpread.getAsBoolean();
-            if (!spreads) {
-                fixed.putIfAbsent(group, 0);
-            }
-        }
-        return of(group);
-    }
-
-    /** The loop for the messages of a group. If the node has no replica of it yet, {@link #choose} may name another one. */
+    /** The loop for the replica and the messages of a group. */
     int of(GroupId group) {
         Integer loop = fixed.get(group);
         if (loop != null) {
             return loop;
         }
         // Nodes with the same number of loops agree, so a message arrives on the thread that needs it.
-        return spreads ? Math.floorMod(group.topicId() + group.partition(), count) : 0;
+        return Math.floorMod(group.topicId() + group.partition(), count);
     }
 }

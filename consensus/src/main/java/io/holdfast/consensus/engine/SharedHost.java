@@ -93,10 +93,6 @@ final class SharedHost implements GroupHost, JournalHealth.Owner, Closeable {
         return known;
     }
 
-    void writeLargeEntriesOnce() {
-        large.allow();
-    }
-
     @Override
     public boolean exists(GroupId group) {
         return known.contains(group);

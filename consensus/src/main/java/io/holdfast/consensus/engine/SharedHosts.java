@@ -90,19 +90,9 @@ public final class SharedHosts implements GroupHost, Closeable {
         return new JournalHealth(hosts);
     }
 
-    /** From now on, large entries are written once. Call it only at feature level 2: earlier versions cannot read such a journal. */
-    public void writeLargeEntriesOnce() {
-        hosts.forEach(SharedHost::writeLargeEntriesOnce);
-    }
-
-    /** See {@link io.holdfast.storage.journal.Journal#recordEnds}. */
-    public void recordEnds() {
-        hosts.forEach(host -> host.journal().recordEnds());
-    }
-
     @Override
     public boolean exists(GroupId group) {
-        return hosts.get(assignment.of(group)).exists(group);
+        return hostOf(group).exists(group);
     }
 
     @Override
@@ -121,7 +111,7 @@ public final class SharedHosts implements GroupHost, Closeable {
     }
 
     SharedHost hostOf(GroupId group) {
-        return hosts.get(assignment.choose(group));
+        return hosts.get(assignment.of(group));
     }
 
     @Override

@@ -78,7 +78,7 @@ public enum MemoryUse {
     /** Frames that wait for the sockets of NATS, MQTT, AMQP and STOMP. */
     SOCKETS(MemoryKind.DIRECT, 15, 40),
 
-    /** Buffers through which Raft logs are written. */
+    /** The buffer through which the Raft log of the metadata is written. */
     RAFT_BUFFERS(MemoryKind.DIRECT, 10, 80);
 
     private final MemoryKind kind;

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.proposal.EntryEncoder;
-import io.holdfast.consensus.proposal.EntryPacing;
 import io.holdfast.consensus.raft.CheckpointSource;
 import io.holdfast.consensus.raft.ClosedState;
 import io.holdfast.consensus.raft.EntryId;
@@ -58,8 +57,7 @@ public final class PartitionHost {
     private final MemoryShare nodeBudget;
     private final DamagedLogs damagedLogs;
     private final LogSettings logSettings;
-    private final EntryPacing forOwnFiles;
-    private final EntryPacing forJournals;
+    private final Timer timer;
 
     /**
      * @param folder holds the logs of all partitions
@@ -93,8 +91,7 @@ public final class PartitionHost {
         this.settings = settings;
         this.nodeBudget = settings.proposals();
         this.logSettings = new LogSettings(settings.segmentBytesMax(), new WriteBuffers(BUFFERED_SEGMENTS_MAX));
-        this.forOwnFiles = EntryPacing.ofThisMachine(Timer.of(timer));
-        this.forJournals = EntryPacing.unlimited(Timer.of(timer));
+        this.timer = Timer.of(timer);
         DurableDirectory.create(folder);
         this.damagedLogs = new DamagedLogs(folder.resolveSibling("damaged"), clockMs);
     }
@@ -127,16 +124,17 @@ public final class PartitionHost {
             boolean isHibernated,
             PartitionReplica.Activator activator)
             throws IOException {
+        MovableGroup handle = new MovableGroup(groups, group, closedState);
         return new PartitionReplica(
-                new MovableGroup(groups, group, closedState),
+                handle,
                 hibernatedLog(group),
                 isHibernated,
                 addressOf,
                 clockMs,
                 activator,
                 new ReplicaWrites.Resources(
-                        forJournals,
-                        new EntryEncoder(clockMs, System::nanoTime),
+                        timer,
+                        new EntryEncoder(clockMs, handle::journalPayloadBytesMax),
                         settings.entryBytesMax(),
                         MemoryShare.of(settings.partitionBytesInFlightMax()),
                         nodeBudget,
@@ -159,8 +157,6 @@ public final class PartitionHost {
         try {
             PartitionMachine machine = machine(replica, replica.ends());
             replica.group().open(peers, machine);
-            int inJournal = replica.group().journalPayloadBytesMax();
-            replica.entries().useLog(inJournal > 0 ? forJournals : forOwnFiles, inJournal);
             replica.opened(machine);
         } catch (IOException | RuntimeException e) {
             cannotOpen(replica, e);

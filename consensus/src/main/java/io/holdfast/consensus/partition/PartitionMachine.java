@@ -55,10 +55,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The state machine of a partition. It owns the partition's log and its {@link PartitionState state}.
  *
- * <p>The payloads of entries, which are batches, go directly into the segments of the log, once per replica. The Raft log itself holds only
- * a header of some tens of bytes. {@code write} completes only when the payload is on disk. A Raft entry therefore never exists without its
- * payload. A small payload may also be part of the command, and so of the Raft log. In that case {@code write} does not wait for the disk.
- * On the shared engine all commands arrive with their payloads, and large ones are taken out by {@link SegmentPayloads}.
+ * <p>The payloads of entries are batches. A small payload is part of its command, and reaches the segments of the log when the entry is
+ * applied. A large one is flushed there first ({@link SegmentPayloads}), and the Raft log holds only a header of some tens of bytes. A Raft
+ * entry therefore never exists without its payload.
  */
 final class PartitionMachine extends GroupMachine {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMachine.class);
@@ -218,25 +217,6 @@ final class PartitionMachine extends GroupMachine {
     }
 
     // ---- payloads
-
-    @Override
-    public CompletableFuture<Void> write(EntryId id, ByteBuffer command, ByteBuffer payload) {
-        replacing.readLock().lock();
-        try {
-            return payload.hasRemaining()
-                    ? log().write(frame(id), payload)
-                    : log().writeBehind(
-                                    frame(id),
-                                    PartitionCommand.parseFrom(command)
-                                            .getAppend()
-                                            .getPayload()
-                                            .asReadOnlyByteBuffer());
-        } catch (InvalidProtocolBufferException e) {
-            return CompletableFuture.failedFuture(e);
-        } finally {
-            replacing.readLock().unlock();
-        }
-    }
 
     @Override
     public CompletableFuture<ByteBuffer> read(EntryId id, ByteBuffer command) {

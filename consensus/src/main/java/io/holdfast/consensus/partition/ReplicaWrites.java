@@ -1,6 +1,7 @@
 package io.holdfast.consensus.partition;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.producer.ReplicaProducers;
@@ -9,7 +10,6 @@ import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.consensus.proposal.BatchReplies;
 import io.holdfast.consensus.proposal.EntryBatcher;
 import io.holdfast.consensus.proposal.EntryEncoder;
-import io.holdfast.consensus.proposal.EntryPacing;
 import io.holdfast.consensus.raft.DiskRoom;
 import io.holdfast.consensus.raft.GroupFailure;
 import io.holdfast.consensus.raft.GroupId;
@@ -52,7 +52,7 @@ public final class ReplicaWrites {
      * @param nodeBudget the same for all partitions of the node together
      */
     record Resources(
-            EntryPacing pacing,
+            Timer timer,
             EntryEncoder encoder,
             int entryBytesMax,
             MemoryShare partitionBudget,
@@ -72,7 +72,8 @@ public final class ReplicaWrites {
         this.room = resources.room;
         this.entries = new EntryBatcher(
                 this::proposeBatched,
-                resources.pacing,
+                System::nanoTime,
+                resources.timer,
                 resources.entryBytesMax,
                 resources.partitionBudget,
                 resources.nodeBudget,

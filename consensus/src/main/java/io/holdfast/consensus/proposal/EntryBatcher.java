@@ -5,6 +5,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.holdfast.consensus.LoopThread;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.component.CommandSource;
 import io.holdfast.consensus.component.EntryProposer;
 import io.holdfast.consensus.component.Proposal;
@@ -21,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +35,6 @@ import org.jspecify.annotations.Nullable;
  *   <li>Appends of a producer with a small window may wait briefly for the rest of it ({@link WindowRefill}).
  *   <li>A command is written at once. Small waiting appends share its entry.
  *   <li>An entry of small appends includes the commands that are ready, and those that lease the appended records.
- *   <li>While the processors are busy, partitions take turns ({@link EntryPacing}), and small appends may wait for the next command
- *   ({@link SharedEntries}).
  * </ul>
  *
  * <p>Any thread. Only one thread at a time proposes appends, which keeps their order. Nothing here is stored: callers repeat appends that
@@ -48,7 +48,7 @@ public final class EntryBatcher implements EntryProposer {
     static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final RaftProposer raft;
-    private volatile EntryPacing pacing;
+    private final LongSupplier nanos;
     private final int entryBytesMax;
     private final AppendQueue appends;
     private final EntryEncoder encoder;
@@ -64,9 +64,6 @@ public final class EntryBatcher implements EntryProposer {
     /** The first waiting append was too large to share the entry of a command. */
     private boolean passedOver;
 
-    private boolean awaitsTurn;
-    /** The waiting appends are small and wait for the next command. */
-    private boolean waitsForCommand;
     /** Whether appends must wait, because the replica is hibernated or does not know a leader yet. */
     private boolean held = true;
 
@@ -78,14 +75,15 @@ public final class EntryBatcher implements EntryProposer {
 
     public EntryBatcher(
             RaftProposer raft,
-            EntryPacing pacing,
+            LongSupplier nanos,
+            Timer timer,
             int entryBytesMax,
             MemoryShare partitionBudget,
             MemoryShare nodeBudget,
             EntryEncoder encoder) {
         this.raft = raft;
-        this.pacing = pacing;
-        this.refill = pacing.newRefill();
+        this.nanos = nanos;
+        this.refill = new WindowRefill(nanos, timer);
         this.entryBytesMax = entryBytesMax;
         this.appends = new AppendQueue(partitionBudget, nodeBudget);
         this.encoder = encoder;
@@ -94,12 +92,6 @@ public final class EntryBatcher implements EntryProposer {
     @Override
     public void register(CommandSource source) {
         sources.add(source);
-    }
-
-    /** Called when the replica opens, before it proposes. A permit of the earlier pacing that is not returned expires there. */
-    public void useLog(EntryPacing itsPacing, int journalPayloadBytesMax) {
-        pacing = itsPacing;
-        encoder.setJournalPayloadBytesMax(journalPayloadBytesMax);
     }
 
     // ---- appends
@@ -132,7 +124,7 @@ public final class EntryBatcher implements EntryProposer {
     }
 
     /**
-     * Whether an append only queues its entry for another thread. Otherwise the caller may have to write it, or to decide a command for it.
+     * Whether an append only queues its entry for another thread. Otherwise the caller may have to decide a command for it.
      * A decision waits for the entry that is being applied.
      */
     public boolean onlyQueues() {
@@ -141,7 +133,7 @@ public final class EntryBatcher implements EntryProposer {
                 return false;
             }
         }
-        return encoder.hasJournal();
+        return true;
     }
 
     /** Makes appends wait from now on. */
@@ -169,9 +161,9 @@ public final class EntryBatcher implements EntryProposer {
         return appends.isEmpty() && entriesInFlight == 0;
     }
 
-    /** Whether appends wait because the node has as many entries in flight as it allows, or because the entry before them is slow. */
+    /** Whether appends wait because the entry before them is slow. */
     public synchronized boolean isBehind() {
-        return awaitsTurn || (batchesInFlight > 0 && !appends.isEmpty() && pacing.nanoTime() - takenNanos > SLOW_NANOS);
+        return batchesInFlight > 0 && !appends.isEmpty() && nanos.getAsLong() - takenNanos > SLOW_NANOS;
     }
 
     /** Refuses the waiting appends. None of them was proposed. */
@@ -188,38 +180,24 @@ public final class EntryBatcher implements EntryProposer {
         appends.complete(all, null, failure);
     }
 
+    /** Proposes as many entries as the limits allow. A {@link LoopThread} decides no command. */
     @Override
     public void proposeAppends() {
-        tryProposeAppends();
-    }
-
-    /** Proposes as many entries as the limits allow. Returns false if it proposed none. A {@link LoopThread} decides no command. */
-    private boolean tryProposeAppends() {
         Executor workers = LoopThread.workers();
         if (workers != null && !appends.isEmpty() && !onlyQueues()) {
             workers.execute(this::proposeAppends);
-            return false;
+            return;
         }
-        boolean proposed = false;
         while (true) {
             List<Pending> batches;
-            EntryPacing.Permit permit;
             synchronized (this) {
-                if (held || proposing || awaitsTurn || appends.isEmpty() || !mayProposeAppends()) {
-                    return proposed;
+                if (held
+                        || proposing
+                        || appends.isEmpty()
+                        || !mayProposeAppends()
+                        || refill.waits(appends.batchesWaiting(), this::proposeAppends)) {
+                    return;
                 }
-                if (appends.bytesWaiting() < LARGE_ENTRY_BYTES && waitsForCommand()) {
-                    return proposed;
-                }
-                if (refill.waits(appends.batchesWaiting(), this::proposeAppends)) {
-                    return proposed;
-                }
-                permit = pacing.tryAcquire(this::takeTurn);
-                if (permit == null) {
-                    awaitsTurn = true;
-                    return true; // the pacing will call takeTurn
-                }
-                proposed = true;
                 proposing = true;
                 entriesInFlight++;
                 batches = takeAppends(entryBytesMax);
@@ -229,11 +207,11 @@ public final class EntryBatcher implements EntryProposer {
             if (reply.isDone()) {
                 // Refused at once. The loop continues with the next entry, because recursion could overflow the stack.
                 reply.whenComplete((answer, failure) -> finish(batches, commands, answer, failure));
-                pacing.releaseUnused(permit);
+
             } else {
                 reply.whenComplete((answer, failure) -> {
                     finish(batches, commands, answer, failure);
-                    pacing.release(permit);
+
                     if (commands.isEmpty()) {
                         proposeAppends();
                     } // otherwise the sources propose their next commands, or call proposeAppends
@@ -246,32 +224,6 @@ public final class EntryBatcher implements EntryProposer {
         return (entriesInFlight == 0 && !Iterables.any(sources, CommandSource::delaysAppends))
                 || (entriesInFlight < ENTRIES_IN_FLIGHT_MAX
                         && (passedOver || appends.bytesWaiting() >= LARGE_ENTRY_BYTES));
-    }
-
-    private void takeTurn() {
-        synchronized (this) {
-            awaitsTurn = false;
-        }
-        if (!tryProposeAppends()) {
-            pacing.passTurn();
-        }
-    }
-
-    private boolean waitsForCommand() {
-        for (CommandSource source : sources) {
-            if (source.awaitsAppends()) {
-                return false;
-            }
-        }
-        waitsForCommand = waitsForCommand || pacing.waitsForCommand(this, this::waitNoLonger);
-        return waitsForCommand;
-    }
-
-    private void waitNoLonger() {
-        synchronized (this) {
-            waitsForCommand = false;
-        }
-        proposeAppends();
     }
 
     private static boolean areSmall(List<Pending> batches) {
@@ -287,7 +239,7 @@ public final class EntryBatcher implements EntryProposer {
         refill.proposed();
         List<Pending> batches = appends.take(bytesMax);
         batchesInFlight += batches.size();
-        takenNanos = pacing.nanoTime();
+        takenNanos = nanos.getAsLong();
         if (areSmall(batches)) { // commands share only small entries
             rhythm.beat(System.nanoTime());
         }
@@ -326,9 +278,6 @@ public final class EntryBatcher implements EntryProposer {
             Proposal next = source.next(mayBlock);
             if (next != null) {
                 commands.add(next);
-                if (mayBlock && source.attractsAppends()) {
-                    pacing.commanded(this);
-                }
             }
         }
     }

@@ -9,44 +9,28 @@ import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.StreamRules;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the entries of a partition. The bytes of small batches are written to the Raft log as well as to the segment, which costs less
- * than a second flush. If a partition without a journal appends more than {@link #KEPT_BYTES_PER_SECOND}, its batches are written only to the segment,
- * because fewer and larger entries are then more efficient (docs/design/log.md). Any thread.
+ * than a second flush (docs/design/log.md). Any thread.
  */
 public final class EntryEncoder {
-    static final int KEPT_BYTES_MAX = 32 << 10;
-    static final long KEPT_BYTES_PER_SECOND = 2 << 20;
-    /** Bounds the burst that is allowed above the rate, and the time until an exceeded rate is forgotten. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final LongSupplier clockMs;
-    private final LongSupplier nanos;
-    /** 0 if the Raft log has files of its own. */
-    private volatile int journalPayloadBytesMax;
-
+    private final IntSupplier journalPayloadBytesMax;
     private volatile Supplier<@Nullable StreamRules> streamRules = () -> null;
-    /** Time at which all bytes appended so far would have been written at exactly that rate. */
-    private long doneNanos;
 
     /**
      * @param clockMs the leader's wall clock
-     * @param nanos a monotonic clock
+     * @param journalPayloadBytesMax see {@link io.holdfast.consensus.raft.ReplicatedGroup#journalPayloadBytesMax}
      */
-    public EntryEncoder(LongSupplier clockMs, LongSupplier nanos) {
+    public EntryEncoder(LongSupplier clockMs, IntSupplier journalPayloadBytesMax) {
         this.clockMs = clockMs;
-        this.nanos = nanos;
-        this.doneNanos = nanos.getAsLong() - PATIENCE_NANOS;
-    }
-
-    /** Whether the entries go to a log that all partitions share. */
-    boolean hasJournal() {
-        return journalPayloadBytesMax > 0;
+        this.journalPayloadBytesMax = journalPayloadBytesMax;
     }
 
     /**
@@ -89,16 +73,7 @@ public final class EntryEncoder {
     }
 
     private boolean isKept(int bytes) {
-        return hasJournal() ? bytes > 0 && bytes <= journalPayloadBytesMax : isSmallAndSlow(bytes);
-    }
-
-    private synchronized boolean isSmallAndSlow(int bytes) {
-        long now = nanos.getAsLong();
-        boolean isSlow = doneNanos - now <= 0;
-        long from = Math.max(doneNanos - now, -PATIENCE_NANOS);
-        long took = bytes * TimeUnit.SECONDS.toNanos(1) / KEPT_BYTES_PER_SECOND;
-        doneNanos = now + Math.min(from + took, PATIENCE_NANOS);
-        return bytes > 0 && bytes <= KEPT_BYTES_MAX && isSlow;
+        return bytes > 0 && bytes <= journalPayloadBytesMax.getAsInt();
     }
 
     /** Refers to the batches without copying them. */
@@ -124,11 +99,6 @@ public final class EntryEncoder {
             }
         }
         return all.flip();
-    }
-
-    /** See {@link io.holdfast.consensus.raft.ReplicatedGroup#journalPayloadBytesMax}. */
-    void setJournalPayloadBytesMax(int bytes) {
-        journalPayloadBytesMax = bytes;
     }
 
     /** @param rules null unless the topic is a stream */

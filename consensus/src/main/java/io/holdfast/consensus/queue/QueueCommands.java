@@ -71,9 +71,4 @@ final class QueueCommands implements CommandQueue.Decider<QueueRequest, QueueRep
     public boolean awaitsAppends() {
         return credit.awaitsAppends();
     }
-
-    @Override
-    public boolean attractsAppends() {
-        return true;
-    }
 }

@@ -154,17 +154,6 @@ public abstract class GroupMachine {
 
     // ---- payloads, for state machines that have them
 
-    /**
-     * Stores the payload of an entry. Called for each entry that has one, in the order of the log, before it is applied.
-     *
-     * @param payload {@link NewEntry#IN_COMMAND} if the command includes it
-     * @return completes when the payload is on disk. If the command includes the payload, it may complete before: after a crash, the machine
-     *     gets the payload from the {@link EntryLog}
-     */
-    public CompletableFuture<Void> write(EntryId id, ByteBuffer command, ByteBuffer payload) {
-        throw new UnsupportedOperationException(groupId + " has no payloads");
-    }
-
     /** The payload of an entry that was written; {@link NewEntry#IN_COMMAND} if the command includes it. */
     public CompletableFuture<ByteBuffer> read(EntryId id, ByteBuffer command) {
         throw new UnsupportedOperationException(groupId + " has no payloads");

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * An entry that a leader proposes.
  *
  * @param command what the Raft log keeps
- * @param payload bytes that belong to the entry, but that only the state machine keeps; see {@link GroupMachine#write}. {@link #IN_COMMAND}
+ * @param payload bytes that belong to the entry, but that only the state machine keeps; see {@link PayloadStore}. {@link #IN_COMMAND}
  *     if the command includes them, null if the entry has none
  */
 public record NewEntry(ByteBuffer command, @Nullable ByteBuffer payload) {

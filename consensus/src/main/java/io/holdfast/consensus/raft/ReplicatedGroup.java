@@ -97,10 +97,7 @@ public interface ReplicatedGroup {
     /** The last entry of the local Raft log, or of the last checkpoint if that is newer. */
     EntryId logEnd();
 
-    /**
-     * The largest payload that the command of an entry should include, if the open replica has its log in a journal. Then {@link #propose}
-     * uses no disk, and the entries of many groups share a flush. 0 if the log has files of its own.
-     */
+    /** The largest payload that the command of a partition's entry should include. A larger one goes beside the command. */
     int journalPayloadBytesMax();
 
     /**

@@ -4,6 +4,7 @@ import io.holdfast.consensus.InlineApplier;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys.Snapshot;
 import org.apache.ratis.server.raftlog.RaftLogIndex;
 
 /**
@@ -28,7 +29,8 @@ final class CommittedEntries implements InlineApplier.Portion {
         this.signal = signal;
         this.applied = (RaftLogIndex) RatisMember.UPDATER_APPLIED.get(updater);
         this.checkpointed = (RaftLogIndex) RatisMember.UPDATER_CHECKPOINTED.get(updater);
-        this.checkpointEntries = (Long) RatisMember.UPDATER_CHECKPOINT_ENTRIES.get(updater);
+        this.checkpointEntries =
+                Snapshot.autoTriggerThreshold(division.getRaftServer().getProperties());
     }
 
     /** Called when the commit index has risen. */

@@ -18,7 +18,7 @@ public interface LogStore {
     /**
      * Prepares the log while Ratis initializes the state machine, which has loaded its checkpoint.
      *
-     * @return null if Ratis opens its own files
+     * @return null for the metadata group, for which Ratis opens its own files
      */
     @Nullable
     JournalLog open(RaftServer.Division division, GroupMachine machine) throws IOException;

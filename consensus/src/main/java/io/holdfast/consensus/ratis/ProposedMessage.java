@@ -8,11 +8,14 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry on its way into Ratis. The command goes into the Raft log; Ratis passes the payload to the state machine instead. It records
+ * An entry on its way into Ratis. The command goes into the Raft log, and the payload only to the state machine. It records
  * whether Ratis has appended the entry, which determines whether a failed write can still take effect.
  */
 public final class ProposedMessage implements Message {
-    /** Takes the place of a payload that is part of the command, so that Ratis passes the entry to the state machine. Shorter than any payload. */
+    /**
+     * Takes the place of a payload that is part of the command. A follower of version 0.3 whose log is in Ratis' files needs it to store that
+     * payload. Shorter than any payload.
+     */
     static final ByteString IN_COMMAND = ByteString.copyFrom(new byte[1]);
 
     private final ByteString command;
@@ -50,19 +53,14 @@ public final class ProposedMessage implements Message {
         return whole.build();
     }
 
-    /** The payload of an entry, or {@link #IN_COMMAND}. Empty if it has none, or if only the state machine has it. */
-    static ByteString dataOf(LogEntryProto entry) {
-        return entry.getStateMachineLogEntry().getStateMachineEntry().getStateMachineData();
-    }
-
     /** The payload that travels beside the command of an entry; empty if there is none. */
     public static ByteString payloadBeside(LogEntryProto entry) {
-        ByteString data = dataOf(entry);
+        ByteString data = entry.getStateMachineLogEntry().getStateMachineEntry().getStateMachineData();
         return data.equals(IN_COMMAND) ? ByteString.EMPTY : data;
     }
 
     /**
-     * The part of the payload that the leader's Ratis sees. Ratis refuses an entry that is larger than the write buffer of each group,
+     * The part of the payload that the leader's Ratis sees. Ratis refuses an entry that is larger than the write buffer of its own log,
      * although no payload passes through that buffer. Followers get the whole payload, because the state machine reads it for them.
      */
     ByteString shownPayload() {

@@ -3,7 +3,6 @@ package io.holdfast.consensus.ratis;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupMachine;
-import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.ratis.files.KnownMembers;
 import io.holdfast.consensus.ratis.files.KnownVote;
 import io.holdfast.consensus.ratis.files.LogMark;
@@ -30,7 +29,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
@@ -47,8 +45,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs a {@link GroupMachine} on Ratis, which calls this class from its own threads. Checkpoints of the machine are Ratis' snapshots.
  *
- * <p>A log in Ratis' files writes the payloads of entries through {@code write}, {@code read} and {@code truncate} of its DataApi, and has
- * only the commands. An entry enters that log after its payload is on disk. A {@link JournalLog} only reads through the DataApi.
+ * <p>A partition has a {@link JournalLog}, which reads payloads through the DataApi. The metadata group has Ratis' files, and no payloads.
  */
 public final class RatisMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(RatisMachine.class);
@@ -67,8 +64,6 @@ public final class RatisMachine extends BaseStateMachine {
     private volatile @Nullable RaftStorage files;
     private volatile @Nullable PastTerms pastTerms;
 
-    /** Null while Ratis caches the applied entries. */
-    private volatile @Nullable RaftLogBase uncachedLog;
     /** Null if the log is in Ratis' files. */
     private volatile @Nullable JournalLog journalLog;
 
@@ -98,12 +93,6 @@ public final class RatisMachine extends BaseStateMachine {
     /** The highest term that is known to survive a power failure; -1 after a start, because the last process may not have flushed it. */
     public AtomicLong durableTerm() {
         return durableTerm;
-    }
-
-    /** Keeps only new entries in memory, until they are applied. Call it before the group accepts messages. */
-    public void stopCaching(RaftLogBase log) {
-        uncachedLog = log;
-        FileEntries.forgetFlushed(log);
     }
 
     /** The first entry in the log of the leader that requested a checkpoint copy; null after a leader has asked for the result. */
@@ -224,15 +213,6 @@ public final class RatisMachine extends BaseStateMachine {
     }
 
     @Override
-    public CompletableFuture<?> write(LogEntryProto entry, @Nullable TransactionContext context) {
-        ByteString data = ProposedMessage.dataOf(ProposedMessage.whole(entry, context));
-        return machine.write(
-                id(entry),
-                command(entry),
-                data.equals(ProposedMessage.IN_COMMAND) ? NewEntry.IN_COMMAND : RaftBytes.buffer(data));
-    }
-
-    @Override
     public CompletableFuture<ByteString> read(LogEntryProto entry, @Nullable TransactionContext context) {
         return machine.read(id(entry), command(entry))
                 .thenApply(payload -> payload.hasRemaining() ? RaftBytes.of(payload) : ProposedMessage.IN_COMMAND);
@@ -240,7 +220,7 @@ public final class RatisMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Void> truncate(long index) {
-        machine.truncate(index);
+
         unapplied.removeFrom(index);
         return CompletableFuture.completedFuture(null);
     }
@@ -256,10 +236,6 @@ public final class RatisMachine extends BaseStateMachine {
         JournalLog inJournal = journalLog;
         if (inJournal != null) {
             inJournal.applied(entry.getIndex());
-        }
-        RaftLogBase log = uncachedLog;
-        if (log != null) {
-            FileEntries.forget(log, TermIndex.valueOf(entry));
         }
         Throwable failure = earlyFailure;
         if (failure != null) {

@@ -14,18 +14,7 @@ import org.jspecify.annotations.Nullable;
  * how to check them against another version. Any thread.
  */
 public enum RatisMember {
-    LOG_SEGMENTS("server.raftlog.segmented.SegmentedRaftLog", field("cache")),
     LOG_EVICTION("server.raftlog.segmented.SegmentedRaftLog", field("cacheEviction")),
-    LOG_FILE_BYTES_MAX("server.raftlog.segmented.SegmentedRaftLog", field("segmentMaxSize")),
-    LOG_ENTRIES_KEPT("server.raftlog.RaftLogBase", field("purgePreservation")),
-    SEGMENT_OF_INDEX("server.raftlog.segmented.SegmentedRaftLogCache", method("getSegment", long.class)),
-    SEGMENT_ENTRIES("server.raftlog.segmented.LogSegment", field("entryCache")),
-    SEGMENT_FIRST_INDEX("server.raftlog.segmented.LogSegment", method("getStartIndex")),
-    SEGMENT_LAST_INDEX("server.raftlog.segmented.LogSegment", method("getEndIndex")),
-    SEGMENT_FILE("server.raftlog.segmented.LogSegment", method("getFile")),
-    SEGMENT_FILE_BYTES("server.raftlog.segmented.LogSegment", method("getTotalFileSize")),
-    SEGMENT_RECORD("server.raftlog.segmented.LogSegment", method("getLogRecord", long.class)),
-    RECORD_POSITION("server.raftlog.segmented.LogSegment$LogRecord", method("getOffset")),
     DIVISION_EXECUTOR("server.impl.RaftServerImpl", field("serverExecutor")),
     DIVISION_THREAD_GROUP("server.impl.RaftServerImpl", field("threadGroup")),
     DIVISION_ROLE("server.impl.RaftServerImpl", field("role")),
@@ -48,7 +37,6 @@ public enum RatisMember {
     UPDATER_APPLIED("server.impl.StateMachineUpdater", field("appliedIndex")),
     UPDATER_NOTIFY_APPLIED("server.impl.StateMachineUpdater", method("notifyAppliedIndex", long.class)),
     UPDATER_CHECKPOINTED("server.impl.StateMachineUpdater", field("snapshotIndex")),
-    UPDATER_CHECKPOINT_ENTRIES("server.impl.StateMachineUpdater", field("autoSnapshotThreshold")),
     CONFIGURATIONS_BY_INDEX("server.impl.ConfigurationManager", field("configurations")),
     ENTRY_ID_CACHE("server.protocol.TermIndex$Impl", field("CACHE")),
     CACHE_CONTENT("util.BiWeakValueCache", field("map"));

@@ -9,29 +9,24 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class LoopAssignmentTest {
-    private boolean maySpread;
-    private final LoopAssignment assignment = new LoopAssignment(3, () -> maySpread);
+
+    private final LoopAssignment assignment = new LoopAssignment(3);
 
     @Test
-    void shouldUseOnlyTheFirstLoopUntilItMaySpreadAndThenMoveNoReplica() {
-        assertThat(loopsOfTopic(1)).containsExactly(0, 0, 0);
-
-        maySpread = true;
-
+    void shouldSpreadThePartitionsOfATopic() {
         assertThat(loopsOfTopic(2)).containsExactlyInAnyOrder(0, 1, 2);
-        assertThat(loopsOfTopic(1)).containsExactly(0, 0, 0);
     }
 
     @Test
     void shouldKeepAReplicaWithItsJournal() throws IOException {
         assignment.found(GroupId.ofPartition(3, 1), 5);
 
-        assertThat(loopsOfTopic(3)).containsExactly(0, 5, 0);
+        assertThat(loopsOfTopic(3)).containsExactly(0, 5, 2);
     }
 
     private List<Integer> loopsOfTopic(long topicId) {
         return IntStream.range(0, 3)
-                .mapToObj(partition -> assignment.choose(GroupId.ofPartition(topicId, partition)))
+                .mapToObj(partition -> assignment.of(GroupId.ofPartition(topicId, partition)))
                 .toList();
     }
 }

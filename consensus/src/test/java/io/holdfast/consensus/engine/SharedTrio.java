@@ -66,8 +66,7 @@ final class SharedTrio implements Closeable {
                     peer, "cluster", settings, memory, TIMING, (channel, host, port) -> {}, failure -> {
                         throw new AssertionError("the journal failed", failure);
                     });
-            SharedHosts shared =
-                    new SharedHosts(setup, new JournalFolders(journals()), new LoopAssignment(loops, () -> true));
+            SharedHosts shared = new SharedHosts(setup, new JournalFolders(journals()), new LoopAssignment(loops));
             for (GroupId group : groups) {
                 Map<Integer, TextMachine.Disk> others = new ConcurrentHashMap<>();
                 nodes.forEach(node -> others.put(node.peer.nodeId(), node.disks.get(group)));

@@ -25,14 +25,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three replicas of a partition keep exactly the acknowledged batches, whether their Raft logs are in the journal or in Ratis' files. */
+/** Three replicas of a partition keep exactly the acknowledged batches. */
 class JournalPartitionTest {
     private static final long PRODUCER = 42;
-    /** In the command on both kinds of log, only on the journal, beside the command, and larger than Ratis' buffer. */
+    /** Three in the command, one beside the command, and one larger than Ratis' buffer. */
     private static final int[] SIZES = {10, 2_000, 60_000, 140_000, 2 * PartitionNode.ENTRY_BYTES_MAX};
 
     private final long seed = Seeds.first();
@@ -40,7 +39,6 @@ class JournalPartitionTest {
     private final List<PartitionNode> nodes = new ArrayList<>();
     private final List<HashCode> acknowledged = new ArrayList<>();
     private final AtomicInteger copies = new AtomicInteger();
-    private int withFiles;
 
     @TempDir
     Path folder;
@@ -60,10 +58,9 @@ class JournalPartitionTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 2})
-    void shouldKeepTheSameRecordsOnAllReplicas(int replicasWithFiles) throws Exception {
-        withFiles = replicasWithFiles;
+    @Test
+    void shouldKeepTheSameRecordsOnAllReplicas() throws Exception {
+
         startAll();
         append(SIZES);
         List<Event> events = new ArrayList<>(List.of(Event.values()));
@@ -78,15 +75,13 @@ class JournalPartitionTest {
             assertSameEverywhere();
         }
 
-        assertThat(nodes).filteredOn(node -> !node.hasJournal()).hasSize(withFiles);
         stop();
-        withFiles = 0;
+
         for (PartitionNode node : nodes) {
-            start(node);
+            node.start();
         }
         append(SIZES);
         assertSameEverywhere();
-        assertThat(nodes).allMatch(PartitionNode::hasJournal);
     }
 
     private void startAll() throws IOException {
@@ -100,12 +95,8 @@ class JournalPartitionTest {
             }));
         }
         for (PartitionNode node : nodes) {
-            start(node);
+            node.start();
         }
-    }
-
-    private void start(PartitionNode node) throws IOException {
-        node.start(node.self.nodeId() > withFiles);
     }
 
     private void happen(Event event) throws Exception {
@@ -116,7 +107,7 @@ class JournalPartitionTest {
             case RESTART -> {
                 any.stop();
                 append(someSizes());
-                start(any);
+                any.start();
             }
             case REPLACED_ENTRIES -> replaceEntriesOf(any);
             case COPY -> makeCopy(nodes.get(2));
@@ -150,10 +141,10 @@ class JournalPartitionTest {
                 || !node.replica.group().isLeader());
         node.stop();
         for (PartitionNode other : others) {
-            start(other);
+            other.start();
         }
         append(someSizes());
-        start(node);
+        node.start();
         assertThat(lost).noneMatch(append -> append.isDone() && !append.isCompletedExceptionally());
     }
 
@@ -171,7 +162,7 @@ class JournalPartitionTest {
                 }
             }
             append(someSizes());
-            start(node);
+            node.start();
             assertSameEverywhere();
         }
     }

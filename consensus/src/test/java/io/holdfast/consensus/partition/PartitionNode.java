@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** A node in this process with one replica of a partition on Ratis. Its Raft log is short, and so is its journal. */
+/** A node in this process with one replica of a partition on Ratis. Its journal is short. */
 final class PartitionNode {
     /** Ratis' buffer for an entry is a little larger. */
     static final int ENTRY_BYTES_MAX = 256 << 10;
@@ -48,8 +48,7 @@ final class PartitionNode {
         this.source = source;
     }
 
-    /** @param takesLogs whether the log moves to the journal */
-    void start(boolean takesLogs) throws IOException {
+    void start() throws IOException {
         timer = Executors.newScheduledThreadPool(2);
         readers = new PayloadReaders(1);
         tables = StateTables.open(folder.resolve("state"), folder.resolveSibling("native"));
@@ -63,15 +62,11 @@ final class PartitionNode {
                 false,
                 null,
                 MemoryBudget.ofThisHeap(),
-                new RatisJournal.Setup(JOURNAL, () -> takesLogs, failure -> {}));
+                new RatisJournal.Setup(JOURNAL, failure -> {}));
         partitions = SinglePartition.host(folder, tables, readers, timer, node -> "", source);
         replica = partitions.interrupted(raft, GROUP, ClosedState.neverOpened(peers), STAYS_CLOSED);
         raft.start();
         partitions.open(replica, peers);
-    }
-
-    boolean hasJournal() {
-        return replica.group().journalPayloadBytesMax() > 0;
     }
 
     /** Whether the journal has dropped the files that are too many. */

@@ -39,10 +39,9 @@ class EntryBatcherTest {
     private final List<PartitionCommand> proposed = new ArrayList<>();
     private final List<CompletableFuture<PartitionReply>> replies = new ArrayList<>();
     private final MemoryShare budget = MemoryShare.of(1 << 20);
-    private boolean busy;
+
     private long now;
     private final List<Runnable> timed = new ArrayList<>();
-    private final SharedEntries sharedEntries = new SharedEntries(1, () -> busy, () -> now);
     private boolean hasNoThreads;
     private final EntryBatcher batcher = new EntryBatcher(
             entry -> {
@@ -53,11 +52,12 @@ class EntryBatcherTest {
                 replies.add(new CompletableFuture<>());
                 return replies.get(replies.size() - 1);
             },
-            new EntryPacing(() -> 8, sharedEntries, () -> now, (task, delay) -> schedule(task)),
+            () -> now,
+            (task, delay) -> schedule(task),
             1 << 20,
             budget,
             MemoryShare.of(1 << 20),
-            new EntryEncoder(() -> 0, () -> 0));
+            new EntryEncoder(() -> 0, () -> Integer.MAX_VALUE));
     private final Commands commands = new Commands();
 
     EntryBatcherTest() {
@@ -109,11 +109,6 @@ class EntryBatcherTest {
         @Override
         public boolean awaitsAppends() {
             return awaitsAppends;
-        }
-
-        @Override
-        public boolean attractsAppends() {
-            return true;
         }
     }
 
@@ -179,7 +174,6 @@ class EntryBatcherTest {
     @Test
     void shouldLeaveTheDecisionOfACommandToTheWorkersOfALoop() throws Exception {
         List<Runnable> workers = new ArrayList<>();
-        batcher.useLog(EntryPacing.unlimited((task, delay) -> schedule(task)), Integer.MAX_VALUE);
         batcher.release();
         batcher.append(batch(0));
         batcher.append(batch(1));
@@ -241,15 +235,6 @@ class EntryBatcherTest {
         assertThat(proposed).isEmpty();
     }
 
-    /** Processors are busy, this partition has had a command, and so has another; none is under way any more. */
-    private void commanded() {
-        batcher.release();
-        busy = true;
-        sharedEntries.commanded("another");
-        propose(COMMAND);
-        replies.get(replies.size() - 1).complete(appended());
-    }
-
     @Test
     void shouldContinueAfterTheSystemHadNoThreads() {
         batcher.release();
@@ -274,10 +259,15 @@ class EntryBatcherTest {
 
     @Test
     void shouldKeepNoBatchWhoseCallerGotAFailure() {
-        commanded();
-        hasNoThreads = true;
+        batcher.append(batch(0, 70_000, true));
+        batcher.append(batch(1, 70_000, true));
+        batcher.release();
+        batcher.proposeAppends();
+        now += ENTRY_NANOS;
+        replies.get(0).complete(appended(0, 1));
+        hasNoThreads = true; // the next batch needs the timer, because it waits for the rest of its window
 
-        assertThat(batcher.append(batch(0))).isCompletedExceptionally();
+        assertThat(batcher.append(batch(2, 70_000, true))).isCompletedExceptionally();
 
         assertThat(batcher.isIdle()).isTrue();
         assertThat(budget.used()).isZero();
@@ -285,7 +275,6 @@ class EntryBatcherTest {
 
     @Test
     void shouldNotOnlyQueueAnAppendThatDecidesACommand() {
-        batcher.useLog(EntryPacing.unlimited((task, delay) -> schedule(task)), Integer.MAX_VALUE);
         assertThat(batcher.onlyQueues()).isTrue();
 
         commands.awaitsAppends = true;
@@ -294,59 +283,6 @@ class EntryBatcherTest {
         commands.awaitsAppends = false;
         commands.next = COMMAND;
         assertThat(batcher.onlyQueues()).isFalse();
-    }
-
-    @Test
-    void shouldLetSmallAppendsWaitForTheNextCommand() {
-        commanded();
-        batcher.append(batch(0));
-        batcher.append(batch(1));
-        assertThat(proposed).hasSize(1);
-
-        propose(COMMAND);
-
-        assertThat(proposed).hasSize(2);
-        assertThat(commandsOf(1)).containsExactly(COMMAND);
-        assertThat(sequences(1)).containsExactly(0L, 1L);
-    }
-
-    @Test
-    void shouldNotLetThemWaitForEver() {
-        commanded();
-        batcher.append(batch(0));
-        batcher.append(batch(1));
-        assertThat(timed).as("one look, however many wait").hasSize(1);
-
-        now += SharedEntries.WAIT_NANOS_MAX;
-        timed.remove(0).run();
-
-        assertThat(sequences(1)).containsExactly(0L, 1L);
-        replies.get(1).complete(appended(10, 11));
-        batcher.append(batch(2));
-        assertThat(sequences(2)).as("until the next command").containsExactly(2L);
-    }
-
-    @Test
-    void shouldNotLetThemWaitOnceThereIsMuch() {
-        commanded();
-        batcher.append(batch(0));
-        batcher.append(batch(1, 300 << 10));
-        assertThat(sequences(1)).containsExactly(0L, 1L);
-    }
-
-    @Test
-    void shouldNotLetThemWaitWhereTheyAreAwaited() {
-        commanded();
-        batcher.append(batch(0));
-        assertThat(proposed).hasSize(1);
-
-        commands.awaitsAppends = true;
-        batcher.proposeAppends();
-
-        assertThat(sequences(1)).containsExactly(0L);
-        replies.get(1).complete(appended(10));
-        batcher.append(batch(1));
-        assertThat(sequences(2)).containsExactly(1L);
     }
 
     @Test

@@ -20,11 +20,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which bytes go into the Raft log, and which only into the segment. */
 class EntryEncoderTest {
-    private long now;
+    private static final int KEPT_BYTES_MAX = 32 << 10;
     private static final Proposal COMMAND =
             new Proposal(ComponentCommand.newBuilder().setComponent(1).build(), (reply, failure) -> {});
 
-    private final EntryEncoder encoder = new EntryEncoder(() -> 7, () -> now);
+    private final EntryEncoder encoder = new EntryEncoder(() -> 7, () -> KEPT_BYTES_MAX);
 
     @Test
     void shouldKeepASmallPayloadInTheCommand() throws Exception {
@@ -42,7 +42,7 @@ class EntryEncoderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, EntryEncoder.KEPT_BYTES_MAX})
+    @ValueSource(ints = {1, KEPT_BYTES_MAX})
     void shouldNotReferToLentBytes(int characters) throws Exception {
         ByteString sent = bytes(batch("x".repeat(characters), Terms.NONE));
         ByteBuffer lent =
@@ -57,42 +57,13 @@ class EntryEncoderTest {
 
     @Test
     void shouldKeepOnlySoMuch() throws Exception {
-        BatchAppend append = batch("x".repeat(EntryEncoder.KEPT_BYTES_MAX), Terms.NONE);
+        BatchAppend append = batch("x".repeat(KEPT_BYTES_MAX), Terms.NONE);
 
         NewEntry entry = encoder.encode(List.of(append), List.of(COMMAND));
 
         assertThat(entry.payload()).isEqualTo(append.bytes());
         assertThat(command(entry).getAppend().getPayload()).isEqualTo(ByteString.EMPTY);
         assertThat(command(entry).getComponentsList()).containsExactly(COMMAND.command());
-    }
-
-    @Test
-    void shouldKeepNothingWhileMuchIsAppendedAndSoonAgainAfter() {
-        BatchAppend small = batch("x".repeat(10_000), Terms.NONE);
-        BatchAppend large = batch("x".repeat(1 << 20), Terms.NONE);
-
-        for (int i = 0; i < 1000; i++) { // two thirds of what it may be
-            now += 7_000_000;
-            assertThat(isKept(small)).as("entry %s", i).isTrue();
-        }
-        int kept = 0;
-        for (int i = 0; i < 1000; i++) { // twice as much
-            now += 2_400_000;
-            kept += isKept(small) ? 1 : 0;
-        }
-        assertThat(kept).isBetween(100, 700);
-        for (int i = 0; i < 10; i++) {
-            now += 1_000_000;
-            assertThat(isKept(large)).isFalse();
-        }
-        assertThat(isKept(small)).isFalse();
-        now += 1_000_000_000;
-        assertThat(isKept(small)).isTrue();
-    }
-
-    private boolean isKept(BatchAppend append) {
-        return NewEntry.IN_COMMAND.equals(
-                encoder.encode(List.of(append), List.of()).payload());
     }
 
     @Test
@@ -108,9 +79,8 @@ class EntryEncoderTest {
     /** The shared engine has no other place for them. */
     @Test
     void shouldPutAllBatchesIntoTheCommandIfTheLogKeepsThem() throws Exception {
-        EntryEncoder keeping = new EntryEncoder(() -> 7, () -> now);
-        keeping.setJournalPayloadBytesMax(Integer.MAX_VALUE);
-        BatchAppend large = batch("x".repeat(2 * EntryEncoder.KEPT_BYTES_MAX), Terms.NONE);
+        EntryEncoder keeping = new EntryEncoder(() -> 7, () -> Integer.MAX_VALUE);
+        BatchAppend large = batch("x".repeat(2 * KEPT_BYTES_MAX), Terms.NONE);
 
         NewEntry appended = keeping.encode(List.of(large), List.of());
         NewEntry restored = RestoredBatches.entry(

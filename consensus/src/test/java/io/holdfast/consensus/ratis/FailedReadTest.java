@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.Forgetful;
 import io.holdfast.consensus.raft.NewEntry;
+import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.storage.log.PayloadGoneException;
 import java.nio.ByteBuffer;
@@ -21,14 +22,15 @@ class FailedReadTest {
 
     @Test
     void shouldSendEntriesAfterOneCouldNotBeRead(@TempDir Path folder) throws Exception {
-        try (RaftTrio trio = new RaftTrio(folder, Duration.ofMillis(1_500), 3)) {
+        try (RaftTrio trio = new RaftTrio(folder, Duration.ofMillis(1_500), RaftTrio.Logs.JOURNAL)) {
             for (int ordinal = 0; ordinal < 3; ordinal++) {
                 trio.hibernate(ordinal);
-                trio.replica(ordinal).open(trio.founders(), new WithPayloads());
             }
+            trio.replica(0).open(trio.founders(), new WithPayloads());
+            trio.replica(1).open(trio.founders(), new WithPayloads());
             trio.awaitLeader();
             List<ReplicatedGroup> all = List.of(trio.replica(0), trio.replica(1), trio.replica(2));
-            RaftTrio.await(() -> all.stream().anyMatch(ReplicatedGroup::isAtPeace));
+
             ReplicatedGroup leader = all.stream()
                     .filter(ReplicatedGroup::isReadyLeader)
                     .findFirst()
@@ -36,6 +38,8 @@ class FailedReadTest {
 
             long index = RaftTrio.get(leader.propose(new NewEntry(ByteBuffer.allocate(1), ByteBuffer.allocate(8))))
                     .getLong();
+            // The leader has applied the entry, so it must read the payload for this follower.
+            trio.replica(2).open(trio.founders(), new WithPayloads());
 
             RaftTrio.await(() -> all.stream().allMatch(replica -> replica.appliedIndex() >= index));
             assertThat(failsOnce).isFalse();
@@ -48,8 +52,8 @@ class FailedReadTest {
         }
 
         @Override
-        public CompletableFuture<Void> write(EntryId id, ByteBuffer command, ByteBuffer payload) {
-            return CompletableFuture.completedFuture(null);
+        public PayloadStore payloadStore() {
+            return new DiscardedPayloads(entry -> {});
         }
 
         @Override

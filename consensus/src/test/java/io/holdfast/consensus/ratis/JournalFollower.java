@@ -10,8 +10,11 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
+import io.holdfast.consensus.ratis.files.RaftFolder;
 import io.holdfast.consensus.ratis.host.RatisHost;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -45,6 +48,7 @@ final class JournalFollower {
 
     private final List<Peer> peers;
     private RaftServer server;
+    private GroupId openAs;
 
     JournalFollower(GroupId group, List<Peer> peers) {
         this.group = group;
@@ -52,7 +56,20 @@ final class JournalFollower {
     }
 
     void open(RatisHost host) throws IOException {
-        replica = host.closed(group, ClosedState.neverOpened(peers));
+        open(host, group);
+    }
+
+    /** Leaves a log in Ratis' files, as earlier versions did. The metadata group writes it, because no other group has such files. */
+    void writeFiles(RatisHost host, Path storage, int entries) throws Exception {
+        open(host, GroupId.METADATA);
+        append(1, 0, entries, -1);
+        replica.close();
+        Files.move(RaftFolder.of(storage, GroupId.METADATA), RaftFolder.of(storage, group));
+    }
+
+    private void open(RatisHost host, GroupId as) throws IOException {
+        openAs = as;
+        replica = host.closed(as, ClosedState.neverOpened(peers));
         machine = new Forgetful(checkpoint, () -> null) {
             @Override
             protected @Nullable EntryId load(EntryLog log) {
@@ -64,7 +81,7 @@ final class JournalFollower {
     }
 
     RaftLog log() throws IOException {
-        return server.getDivision(RatisIds.of(group)).getRaftLog();
+        return server.getDivision(RatisIds.of(openAs)).getRaftLog();
     }
 
     /** Replaces the entries from this index on, and waits for the confirmation. */
@@ -74,7 +91,7 @@ final class JournalFollower {
                         .setRequestorId(RatisIds.of(peers.get(1)).toByteString())
                         .setReplyId(RatisIds.of(peers.get(0)).toByteString())
                         .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                                .setId(RatisIds.of(group).toByteString())))
+                                .setId(RatisIds.of(openAs).toByteString())))
                 .setLeaderTerm(term)
                 .setLeaderCommit(commit);
         if (from > 0) {

@@ -43,7 +43,7 @@ class JournalRaftLogTest {
     private final JournalFollower other = new JournalFollower(GroupId.ofPartition(1, 1), peers);
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private JournalSettings settings = JournalSettings.ofSize(64 << 10, Duration.ofDays(1));
-    private volatile boolean takesLogs = true;
+
     private RatisHost host;
 
     @TempDir
@@ -61,7 +61,7 @@ class JournalRaftLogTest {
                 false,
                 null,
                 MemoryBudget.ofThisHeap(),
-                new RatisJournal.Setup(settings, () -> takesLogs, failure::complete));
+                new RatisJournal.Setup(settings, failure::complete));
         host.start();
     }
 
@@ -76,11 +76,10 @@ class JournalRaftLogTest {
         Random random = new Random(seed);
         List<JournalFollower> all = List.of(one, other);
         int[] commits = {-1, -1};
-        takesLogs = false;
+        writeFiles(5);
         one.open(host);
-        takesLogs = true;
         other.open(host);
-        for (int term = 1; term < 80; term++) {
+        for (int term = 2; term < 80; term++) {
             int chosen = random.nextInt(2);
             JournalFollower follower = all.get(chosen);
             int from = random.nextInt(commits[chosen], follower.terms.size()) + 1;
@@ -100,9 +99,7 @@ class JournalRaftLogTest {
                 }
                 default -> {}
             }
-            if (follower.log() instanceof JournalLog) {
-                follower.assertWhole();
-            }
+            follower.assertWhole();
         }
     }
 
@@ -121,7 +118,7 @@ class JournalRaftLogTest {
     }
 
     @Test
-    void shouldMoveALogOnlyWhenAllowedAndNeverBack() throws Exception {
+    void shouldMoveALogWhenItsPartitionOpens() throws Exception {
         writeFiles(1200);
         assertThat(folder.resolve("journal")).doesNotExist();
 
@@ -129,7 +126,6 @@ class JournalRaftLogTest {
         one.append(2, 1100, 5, -1);
 
         assertThat(files("log_")).isEmpty();
-        takesLogs = false;
         stop();
         start();
         one.open(host);
@@ -307,11 +303,8 @@ class JournalRaftLogTest {
     }
 
     private void writeFiles(int entries) throws Exception {
-        takesLogs = false;
-        one.open(host);
-        one.append(1, 0, entries, -1);
-        one.replica.close();
-        takesLogs = true;
+        one.writeFiles(host, folder, entries);
+        assertThat(files("log_")).isNotEmpty();
     }
 
     private void hibernate(JournalFollower follower) throws Exception {

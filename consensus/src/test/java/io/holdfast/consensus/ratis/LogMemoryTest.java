@@ -1,9 +1,6 @@
 package io.holdfast.consensus.ratis;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.holdfast.consensus.memory.MemoryBudget;
-import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.raft.Forgetful;
 import io.holdfast.consensus.raft.GroupId;
@@ -16,8 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** The memory of the Raft logs of a partition. */
 class LogMemoryTest {
@@ -27,20 +22,18 @@ class LogMemoryTest {
     private Path folder;
 
     /** Nobody starts an election by itself. */
-    private RaftTrio start(RaftTrio.Logs logs) throws Exception {
+    private RaftTrio start() throws Exception {
         return new RaftTrio(
                 folder,
                 RaftTrio.settings(Duration.ofMinutes(1), 1 << 20, 1_000_000),
                 3,
                 GroupId.ofPartition(7, 0),
-                logs,
                 budget);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void shouldKeepNoAppliedEntryAndSendItFromItsFile(RaftTrio.Logs logs) throws Exception {
-        try (RaftTrio trio = start(logs)) {
+    @Test
+    void shouldKeepNoAppliedEntryAndSendItFromTheJournal() throws Exception {
+        try (RaftTrio trio = start()) {
             propose(trio, 1, 10);
             awaitApplied(trio, 1);
             trio.hibernate(1);
@@ -57,31 +50,6 @@ class LogMemoryTest {
             trio.openAgain(1);
             awaitApplied(trio, 1);
             RaftTrio.await(() -> budget.share(MemoryUse.RAFT_CACHE).used() == 0);
-        }
-    }
-
-    @Test
-    void shouldShortenLogsOnlyWhileTheirIndexesTakeTooMuch() throws Exception {
-        MemoryShare index = budget.share(MemoryUse.RAFT_INDEX);
-        try (RaftTrio trio = start(RaftTrio.Logs.FILES)) {
-            propose(trio, 1_000, 10);
-            awaitApplied(trio, 1);
-            awaitApplied(trio, 2);
-            trio.hibernate(1);
-            trio.checkMemory();
-            assertThat(index.used()).isGreaterThan(2 * 1_000 * LogLengths.BYTES_PER_ENTRY);
-
-            index.limitTo(400 * LogLengths.BYTES_PER_ENTRY);
-            trio.checkMemory();
-            propose(trio, 100, 10);
-            awaitApplied(trio, 2);
-            RaftTrio.await(() -> {
-                trio.checkMemory();
-                return index.used() <= index.bytesMax();
-            });
-
-            trio.openAgain(1);
-            awaitApplied(trio, 1);
         }
     }
 

@@ -15,6 +15,7 @@ import io.holdfast.consensus.ratis.journal.RatisJournal;
 import io.holdfast.storage.journal.JournalSettings;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,6 +44,7 @@ public final class RaftTrio implements Closeable {
     private static final long SECONDS_MAX = 120;
     private static final long LOOK_MS = 50;
     private static final int LOOKS_PER_ELECTION = 20;
+    private static final List<DatagramSocket> RESERVED_PORTS = new CopyOnWriteArrayList<>();
 
     private record Member(
             RatisHost host, Peer peer, ReplicatedGroup replica, AtomicReference<@Nullable EntryId> disk) {}
@@ -78,13 +81,7 @@ public final class RaftTrio implements Closeable {
     }
 
     RaftTrio(Path folder, Duration electionTimeout, int open, Logs logs) throws IOException, InterruptedException {
-        this(
-                folder,
-                settings(electionTimeout, 4 << 20, 1_000_000),
-                open,
-                logs.group(),
-                logs,
-                MemoryBudget.ofThisHeap());
+        this(folder, settings(electionTimeout, 4 << 20, 1_000_000), open, logs.group(), MemoryBudget.ofThisHeap());
     }
 
     /** Checkpoints only when asked for. */
@@ -94,11 +91,11 @@ public final class RaftTrio implements Closeable {
     }
 
     public RaftTrio(Path folder, RaftSettings settings, int open) throws IOException, InterruptedException {
-        this(folder, settings, open, GroupId.METADATA, Logs.FILES, MemoryBudget.ofThisHeap());
+        this(folder, settings, open, GroupId.METADATA, MemoryBudget.ofThisHeap());
     }
 
     /** @param memory one for all members */
-    RaftTrio(Path folder, RaftSettings settings, int open, GroupId group, Logs logs, MemoryBudget memory)
+    RaftTrio(Path folder, RaftSettings settings, int open, GroupId group, MemoryBudget memory)
             throws IOException, InterruptedException {
         List<Peer> peers = new ArrayList<>();
         for (int node = 1; node <= 3; node++) {
@@ -116,10 +113,7 @@ public final class RaftTrio implements Closeable {
                     true,
                     null,
                     memory,
-                    new RatisJournal.Setup(
-                            JournalSettings.ofSize(1 << 20, Duration.ofDays(1)),
-                            () -> logs == Logs.JOURNAL,
-                            failure -> {}));
+                    new RatisJournal.Setup(JournalSettings.ofSize(1 << 20, Duration.ofDays(1)), failure -> {}));
             host.start();
             ReplicatedGroup replica = host.closed(group, ClosedState.neverOpened(peers));
             AtomicReference<@Nullable EntryId> disk = new AtomicReference<>();
@@ -149,12 +143,17 @@ public final class RaftTrio implements Closeable {
         });
     }
 
-    /** Below the ports that systems give to outgoing connections: one of those could take it before the test does. */
+    /**
+     * A port below those of outgoing connections, which no other call returns while this process lives. The caller binds it later, and
+     * again after each restart. Meanwhile a UDP socket with the same number reserves it, also against the tests of other processes.
+     */
     public static int freePort() {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(10_000, 32_000);
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
+            try {
+                RESERVED_PORTS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+                new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+                return port;
             } catch (IOException e) {
                 // taken: try another
             }
@@ -198,10 +197,6 @@ public final class RaftTrio implements Closeable {
         Member member = members.get(ordinal);
         member.replica.open(
                 peers, new Forgetful(member.disk, () -> members.get(0).disk.get()));
-    }
-
-    void checkMemory() {
-        members.forEach(member -> member.host.checkMemory());
     }
 
     void closeLeader() throws IOException {

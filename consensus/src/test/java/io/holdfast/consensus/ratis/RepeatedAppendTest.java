@@ -15,7 +15,7 @@ import io.holdfast.consensus.ratis.host.RaftSettings;
 import io.holdfast.consensus.ratis.host.RatisHost;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +36,8 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -80,7 +82,7 @@ class RepeatedAppendTest {
     private RaftServer server;
 
     @BeforeEach
-    void start() throws IOException {
+    void start() throws IOException, ReflectiveOperationException {
         for (int node = 1; node <= 3; node++) {
             peers.add(new Peer(node, "i", "127.0.0.1:" + RaftTrio.freePort()));
         }
@@ -96,24 +98,40 @@ class RepeatedAppendTest {
             }
 
             @Override
-            public CompletableFuture<Void> write(EntryId entry, ByteBuffer command, ByteBuffer payload) {
-                if (entry.term() == 2 && entry.index() >= stuckLaterFrom) {
-                    return flushedLater;
-                }
-                if (entry.index() < stuckFrom) {
-                    return CompletableFuture.completedFuture(null);
-                }
-                written.countDown();
-                return flushed;
-            }
-
-            @Override
             public PayloadStore payloadStore() {
-                return new WrittenPayloads(this);
+                return new DiscardedPayloads(entry -> write(entry).join());
             }
         };
         replica.open(peers, machine);
+        if (logs == RaftTrio.Logs.FILES) {
+            delayWrites(server.getDivision(RatisIds.of(logs.group())).getRaftLog());
+        }
         host.start();
+    }
+
+    /** The thread of Ratis' own log flushes an entry only when its state machine has written the payload. */
+    private void delayWrites(RaftLog log) throws ReflectiveOperationException {
+        Field ofLog = log.getClass().getDeclaredField("fileLogWorker");
+        Field ofWorker = ofLog.getType().getDeclaredField("stateMachine");
+        ofLog.setAccessible(true);
+        ofWorker.setAccessible(true);
+        ofWorker.set(ofLog.get(log), new BaseStateMachine() {
+            @Override
+            public CompletableFuture<?> write(LogEntryProto entry) {
+                return RepeatedAppendTest.this.write(new EntryId(entry.getTerm(), entry.getIndex()));
+            }
+        });
+    }
+
+    private CompletableFuture<Void> write(EntryId entry) {
+        if (entry.term() == 2 && entry.index() >= stuckLaterFrom) {
+            return flushedLater;
+        }
+        if (entry.index() < stuckFrom) {
+            return CompletableFuture.completedFuture(null);
+        }
+        written.countDown();
+        return flushed;
     }
 
     @AfterEach
@@ -265,27 +283,5 @@ class RepeatedAppendTest {
                     }
                 },
                 task -> new Thread(task).start());
-    }
-
-    /** Lets a log in the journal wait for the same writes as Ratis' own log. */
-    private record WrittenPayloads(GroupMachine machine) implements PayloadStore {
-        @Override
-        public void store(List<Command> commands) {
-            commands.forEach(
-                    one -> machine.write(one.id(), one.bytes(), one.beside()).join());
-        }
-
-        @Override
-        public void truncate(long index) {}
-
-        @Override
-        public ByteBuffer withoutPayload(ByteBuffer command, int payloadBytesMin) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public ByteBuffer withPayload(EntryId id, ByteBuffer command) {
-            throw new UnsupportedOperationException();
-        }
     }
 }

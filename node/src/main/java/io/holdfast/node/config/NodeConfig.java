@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param httpHosts further names by which the HTTP port is reached, in lower case
  * @param initialNodes addresses for other nodes, by node id
  * @param formAfter how long a node without data waits to be called by an existing cluster, before it forms a new one
+ * @param usesRaftJournal false only causes a warning
  * @param groupsPerShard most consumer groups in one of their shards
  * @param groupIdleExpiry zero if unused consumer groups do not expire
  * @param gatewayPorts by the name of the gateway; without those that are off
@@ -348,8 +349,8 @@ public record NodeConfig(
     }
 
     /**
-     * The configured number. Without one, the number of groups whose buffers fit into half of the direct memory and for which the
-     * heap has room.
+     * The configured number. Without one, the number of groups for which the heap has room, and half of the direct memory for one batch
+     * each.
      */
     private static int openMax(int configured, int batchBytes) {
         if (configured > 0) {

@@ -94,7 +94,7 @@ public final class MovingNode implements Closeable {
                 false,
                 null,
                 MemoryBudget.ofThisHeap(),
-                new RatisJournal.Setup(JournalSettings.ofSize(1 << 20, Duration.ofDays(1)), () -> true, failure -> {}));
+                new RatisJournal.Setup(JournalSettings.ofSize(1 << 20, Duration.ofDays(1)), failure -> {}));
         hosts = new GroupHosts(new FailingHost(raft), new Shared(), formedWith, true, identity.replicas());
         PartitionHost partitions = partitions();
         replicas = new LocalReplicas(hosts, partitions, identity, state, openMax, new NoActivator());
@@ -195,8 +195,7 @@ public final class MovingNode implements Closeable {
                     Timing.of(ELECTION, ELECTION.multipliedBy(2)),
                     (channel, host, port) -> {},
                     failure -> {});
-            shared = new SharedHosts(
-                    setup, new JournalFolders(folder.resolve("journal")), new LoopAssignment(1, () -> true));
+            shared = new SharedHosts(setup, new JournalFolders(folder.resolve("journal")), new LoopAssignment(1));
             return new FailingHost(shared);
         }
 

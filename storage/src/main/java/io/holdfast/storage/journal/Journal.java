@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * written only after that. So after a crash, at most the last batch is incomplete.
  *
  * <p>The files are the only place where entries are until a checkpoint of their group has them. After that, followers that lag are served
- * from them, until {@link OldFiles} drops them. Each file begins with the votes of all groups, so no file needs an earlier one.
+ * from them, until {@link OldFiles} drops them. Each file begins with the votes and ends of all logs, so no file needs an earlier one.
  *
  * <p>One thread at a time, but another may read flushed entries during a {@link #flush}.
  * A thread must not be interrupted, because that would close the files. After an I/O error, the journal accepts nothing
@@ -58,8 +58,6 @@ public final class Journal implements Closeable {
 
     /** Also after a start, because the last file may end with an incomplete batch. */
     private boolean beginsNewFile;
-
-    private volatile boolean recordsEnds;
 
     private @Nullable IOException failure;
 
@@ -140,7 +138,7 @@ public final class Journal implements Closeable {
         OptionalLong flushed = FlushedMark.find(folder);
         JournalRecovery.Result found =
                 new JournalRecovery(folder, files, ends.read(), new LogReplay(this, hasVotes)).run(flushed);
-        recordsEnds |= !found.findings().isEmpty();
+
         sequence = found.next();
         beginsNewFile = true;
         if (!found.findings().isEmpty()) {
@@ -250,14 +248,7 @@ public final class Journal implements Closeable {
         beginsNewFile = false;
         entriesInFile = 0;
         groups.values().forEach(log -> log.writeVote(batch));
-        if (recordsEnds) {
-            groups.values().forEach(log -> log.writeEnd(batch));
-        }
-    }
-
-    /** From now on, each new file also says where each log ends, as it does after damage. Versions before feature level 4 cannot open the journal afterwards. Any thread. */
-    public void recordEnds() {
-        recordsEnds = true;
+        groups.values().forEach(log -> log.writeEnd(batch));
     }
 
     /** Number of the newest file; 0 if there is none. */

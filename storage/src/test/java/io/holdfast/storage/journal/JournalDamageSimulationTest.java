@@ -197,7 +197,6 @@ class JournalDamageSimulationTest {
 
         private void start(boolean isDamaged) throws IOException {
             journal = Journal.open(folder, settings, Runnable::run);
-            journal.recordEnds();
             for (UUID id : List.copyOf(journal.groups())) {
                 if (!groups.containsKey(id)) { // the record that deleted it is lost
                     journal.delete(id);

@@ -29,7 +29,6 @@ class JournalFixtureWriterTest {
     void write() throws IOException {
         AtomicLong nowMs = new AtomicLong(System.currentTimeMillis());
         try (Journal journal = Journal.open(folder, JournalFixtureTest.settings(nowMs::get), Runnable::run)) {
-            journal.recordEnds();
             for (UUID group : List.of(TRUNCATED, RESET, DELETED)) {
                 journal.group(group).open(0, 0);
             }

@@ -231,10 +231,9 @@ class JournalTest {
         for (int at = 0; at < 1024; at++) {
             data.put(at, (byte) 0);
         }
-        // In the file, the data begins after the header of the batch, the votes of two groups and the header of the
-        // entry.
-        // Here, the forged batch is aligned.
-        int headers = Batch.HEADER_BYTES + 2 * (17 + 10) + 17 + 33;
+        // In the file, the data begins after the header of the batch, the votes and ends of two groups, and the
+        // header of the entry. Here, the forged batch is aligned.
+        int headers = Batch.HEADER_BYTES + 2 * (17 + 10) + 2 * (17 + 16) + 17 + 33;
         data.put(JournalFile.ALIGNMENT - headers, bytes, 0, bytes.limit());
         try (Journal journal = open()) {
             journal.group(A).append(1, false, data);
@@ -371,7 +370,6 @@ class JournalTest {
         writeThreeBatches();
         Path oldest = lastFile();
         try (Journal journal = open()) {
-            journal.recordEnds();
             journal.group(B).append(3, false, data("b4"));
             journal.flush();
         }
@@ -393,7 +391,6 @@ class JournalTest {
         writeThreeBatches();
         Path oldest = lastFile();
         try (Journal journal = open()) {
-            journal.recordEnds();
             journal.group(A).truncate(2);
             journal.group(A).append(4, false, data("other"));
             journal.group(B).truncate(3);

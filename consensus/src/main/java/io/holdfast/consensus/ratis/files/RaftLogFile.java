@@ -3,7 +3,6 @@ package io.holdfast.consensus.ratis.files;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.ReadErrors;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -87,19 +86,6 @@ public record RaftLogFile(
             throw new DamagedLogException("entry " + next + " at byte " + at + " of " + path + " is damaged");
         }
         return new End(next - 1, at, torn);
-    }
-
-    /** Reads the entry between two positions. An interrupt does not disturb it. */
-    static LogEntryProto readEntry(Path path, long from, long until) throws IOException {
-        byte[] bytes = new byte[(int) Math.max(0, until - from)];
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
-            file.seek(from);
-            file.readFully(bytes);
-        }
-        if (endOfWhole(bytes, 0) != bytes.length) {
-            throw new DamagedLogException("the entry at byte " + from + " of " + path + " is damaged");
-        }
-        return entry(bytes, 0, bytes.length);
     }
 
     /** Renames the file so that its name says that it ends with this entry. */

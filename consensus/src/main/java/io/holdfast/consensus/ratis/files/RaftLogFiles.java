@@ -2,7 +2,6 @@ package io.holdfast.consensus.ratis.files;
 
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.DurableDirectory;
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -26,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class RaftLogFiles {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLogFiles.class);
     private static final int PIECE_BYTES = 128 << 10;
-    private static final int NAMES_TRIED_MAX = 4;
+
     private static final String CURRENT = "current";
 
     private RaftLogFiles() {}
@@ -40,30 +39,6 @@ public final class RaftLogFiles {
      */
     public static void forEachAfter(Path group, long index, Consumer<LogEntryProto> consumer) throws IOException {
         read(group, files(group), index, consumer);
-    }
-
-    /**
-     * Reads the entry between two positions of a file. The group may be open.
-     *
-     * @param file Ratis may not have given it this name yet, if it is just closing or truncating it
-     * @param firstIndex of the file
-     */
-    public static LogEntryProto readEntry(Path file, long firstIndex, long from, long until) throws IOException {
-        Path present = file;
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return RaftLogFile.readEntry(present, from, until);
-            } catch (FileNotFoundException e) {
-                if (attempt == NAMES_TRIED_MAX) {
-                    throw e;
-                }
-                present = files(file.resolveSibling("..")).stream()
-                        .filter(other -> other.firstIndex() == firstIndex)
-                        .map(RaftLogFile::path)
-                        .findAny()
-                        .orElse(file);
-            }
-        }
     }
 
     /**

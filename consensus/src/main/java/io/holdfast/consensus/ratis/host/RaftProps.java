@@ -48,21 +48,16 @@ final class RaftProps extends RaftProperties {
 
         SizeInBytes entry = SizeInBytes.valueOf(settings.entryBytesMax() + ENTRY_OVERHEAD_BYTES);
         Log.Appender.setBufferByteLimit(p, entry);
-        // Ratis requires a write buffer per group that holds the largest entry including its batches.
+        // Ratis requires a write buffer that holds the largest entry.
         Log.setWriteBufferSize(p, SizeInBytes.valueOf(writeBufferBytes(settings)));
         Log.setSegmentSizeMax(p, SizeInBytes.valueOf(settings.logSegmentBytes()));
         Log.setPreallocatedSize(p, SizeInBytes.valueOf(Math.min(16 << 10, settings.logSegmentBytes())));
         Log.setSegmentCacheNumMax(p, 2);
         Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf(2 * settings.logSegmentBytes()));
         RaftServerConfigKeys.setStagingTimeout(p, TimeDuration.valueOf(30, TimeUnit.SECONDS));
-        // An entry enters the Raft log only after its batches are on disk. Recovery relies on this.
-        Log.StateMachineData.setSync(p, true);
         // If disabled, the receiving thread runs an append. If enabled, the append passes through two more threads, in
         // the same order.
         Log.setAppendEntriesComposeEnabled(p, false);
-        // With this setting, the state machine keeps the payloads, not Ratis' cache. That cache is limited by the size
-        // of the entry headers, so it could hold gigabytes of batches.
-        Log.StateMachineData.setCachingEnabled(p, true);
         Log.setLogMetadataEnabled(p, false);
         // A bad checksum stops the replica. Ratis must not truncate the log because of it.
         Log.setCorruptionPolicy(p, Log.CorruptionPolicy.EXCEPTION);
@@ -77,7 +72,7 @@ final class RaftProps extends RaftProperties {
         return p;
     }
 
-    /** The direct memory of each open group. */
+    /** The direct memory of the metadata group's log. */
     static long writeBufferBytes(RaftSettings settings) {
         return settings.entryBytesMax() + ENTRY_OVERHEAD_BYTES + 8L;
     }

@@ -5,11 +5,11 @@ import java.time.Duration;
 /**
  * @param electionTimeoutMin a follower starts an election if it receives nothing for a random time between this and the maximum; leaders
  *     send heartbeats at half of this interval
- * @param entryBytesMax largest Raft entry including its batches, except for one with a single large payload; each group on the node has a
+ * @param entryBytesMax largest Raft entry including its batches, except for one with a single large payload; the log of the metadata has a
  *     buffer of this size
  * @param checkpointEntries a replica takes a checkpoint after this many entries
- * @param logSegmentBytes size at which a file of the Raft log is closed; the log is purged in whole files
- * @param logEntriesKept entries before the checkpoint that stay in the Raft log for followers that lag slightly
+ * @param logSegmentBytes size at which a file of the metadata's Raft log is closed; the log is purged in whole files
+ * @param logEntriesKept entries before the checkpoint that stay in that log for followers that lag slightly
  */
 public record RaftSettings(
         Duration electionTimeoutMin,

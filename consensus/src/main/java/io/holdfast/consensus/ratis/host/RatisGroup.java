@@ -14,7 +14,6 @@ import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.ratis.ClosedRatisLog;
 import io.holdfast.consensus.ratis.DivisionInternals;
-import io.holdfast.consensus.ratis.JournalLog;
 import io.holdfast.consensus.ratis.ProposedMessage;
 import io.holdfast.consensus.ratis.RaftBytes;
 import io.holdfast.consensus.ratis.RatisIds;
@@ -246,10 +245,7 @@ final class RatisGroup implements ReplicatedGroup {
 
     @Override
     public int journalPayloadBytesMax() {
-        RaftServer.Division open = division;
-        return open != null && open.getRaftLog() instanceof JournalLog
-                ? Math.min(PayloadStore.WRITTEN_ONCE_BYTES_MIN - 1, host.entryBytesMax())
-                : 0;
+        return Math.min(PayloadStore.WRITTEN_ONCE_BYTES_MIN - 1, host.entryBytesMax());
     }
 
     @Override

@@ -17,8 +17,6 @@ import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.consensus.ratis.ClosedRatisLog;
 import io.holdfast.consensus.ratis.DivisionInternals;
-import io.holdfast.consensus.ratis.JournalLog;
-import io.holdfast.consensus.ratis.LogLengths;
 import io.holdfast.consensus.ratis.RatisIds;
 import io.holdfast.consensus.ratis.RatisMachine;
 import io.holdfast.consensus.ratis.UnappliedEntries;
@@ -62,7 +60,6 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
@@ -86,10 +83,10 @@ public final class RatisHost implements GroupHost, Closeable {
     private final MeasuredMemory writeBuffers;
     private final MemoryShare entryMemory;
     private final AtomicLong committedEntryBytes = new AtomicLong();
-    private final LogLengths lengths;
+
     private final RatisJournal journal;
-    /** The open groups whose logs are in Ratis' files. Each has a write buffer. */
-    private final Map<GroupId, FileLogFlushes> withFiles = new ConcurrentHashMap<>();
+    /** Null while the metadata group is closed. Only its log is in Ratis' files. */
+    private volatile @Nullable FileLogFlushes metadataFlushes;
 
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
@@ -116,7 +113,7 @@ public final class RatisHost implements GroupHost, Closeable {
                 null,
                 MemoryBudget.ofThisHeap(),
                 new RatisJournal.Setup(
-                        JournalSettings.ofSize(64 << 20, Duration.ofDays(1)), () -> true, reportedByTheReplicas -> {}));
+                        JournalSettings.ofSize(64 << 20, Duration.ofDays(1)), reportedByTheReplicas -> {}));
     }
 
     /**
@@ -144,8 +141,6 @@ public final class RatisHost implements GroupHost, Closeable {
         this.writeBufferBytes = RaftProps.writeBufferBytes(settings);
         this.writeBuffers = new MeasuredMemory(memory.share(MemoryUse.RAFT_BUFFERS));
         this.entryMemory = memory.share(MemoryUse.RAFT_CACHE);
-        this.lengths = new LogLengths(
-                memory.share(MemoryUse.RAFT_INDEX), settings.logSegmentBytes(), settings.logEntriesKept());
         UncachedEntryIds.install();
         DurableDirectory.create(storage);
         this.journal = new RatisJournal(storage, journal, memory.share(MemoryUse.RAFT_INDEX), this::runBlocking);
@@ -233,21 +228,15 @@ public final class RatisHost implements GroupHost, Closeable {
         transport.listen();
     }
 
-    /** Counts the memory of the open logs, and shortens them if they take too much. Call it several times per second. May block. */
-    public void checkMemory() {
-        writeBuffers.set(withFiles.size() * writeBufferBytes);
-        lengths.check();
-    }
-
     /** Lengthens the timeouts that all groups share. Pass the longest {@link ReplicatedGroup#setGraceMs grace} of a group. */
     public void setGraceMs(long graceMs) {
         properties.setGraceMs(graceMs);
         transport.setGraceMs(graceMs);
     }
 
-    /** Notices the logs in Ratis' files that wait for a flush. Call it about once a second. */
+    /** Notices if the log of the metadata waits for a flush. Call it about once a second. */
     public void checkFlushes() {
-        withFiles.values().forEach(FileLogFlushes::check);
+        Optional.ofNullable(metadataFlushes).ifPresent(FileLogFlushes::check);
     }
 
     @Override
@@ -327,15 +316,9 @@ public final class RatisHost implements GroupHost, Closeable {
         RaftServer.Division division = server.getDivision(RatisIds.of(group));
         DivisionInternals.answerDirectly(division);
         DivisionInternals.stopPolling(division);
-        boolean hasFiles = !(division.getRaftLog() instanceof JournalLog);
-        if (hasFiles) {
-            withFiles.put(group, new FileLogFlushes(division.getRaftLog(), folder(group)));
-        }
-        if (hasFiles && group.isPartition()) {
-            RaftLogBase log = (RaftLogBase) division.getRaftLog();
-            running.stopCaching(log);
-            LogEviction.end(server, RatisIds.of(group)); // nothing is left to evict
-            lengths.add(group, log, new RatisRequests(server, group, self, clientId, callIds)::checkpoint);
+        if (!group.isPartition()) {
+            metadataFlushes = new FileLogFlushes(division.getRaftLog(), folder(group));
+            writeBuffers.set(writeBufferBytes);
         }
         return division;
     }
@@ -364,14 +347,22 @@ public final class RatisHost implements GroupHost, Closeable {
     /** Closes the local replica. Its Raft log and votes stay on disk. */
     void close(GroupId group) throws IOException {
         accepted.remove(group);
-        lengths.remove(group);
+
         RaftServer server = serverOf(RatisIds.of(group));
         LogEviction.end(server, RatisIds.of(group));
         await(server.groupManagementAsync(GroupManagementRequest.newRemove(
                 clientId, RatisIds.of(self), callIds.incrementAndGet(), RatisIds.of(group), false, false)));
         machines.remove(group);
-        Optional.ofNullable(withFiles.remove(group)).ifPresent(FileLogFlushes::close);
+        if (!group.isPartition()) {
+            metadataClosed();
+        }
         store(group).closed();
+    }
+
+    private void metadataClosed() {
+        Optional.ofNullable(metadataFlushes).ifPresent(FileLogFlushes::close);
+        metadataFlushes = null;
+        writeBuffers.set(0);
     }
 
     /** Deletes the Raft log and votes of a closed replica. */
@@ -409,7 +400,7 @@ public final class RatisHost implements GroupHost, Closeable {
         } finally {
             opening.writeLock().unlock();
         }
-        withFiles.values().forEach(FileLogFlushes::close);
+        metadataClosed();
         transport.stop();
         journal.close();
     }

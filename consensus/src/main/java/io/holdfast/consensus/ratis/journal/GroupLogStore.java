@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the Raft log of a group, and moves it from Ratis' files into the journal when it opens (docs/formats/raft-log.md). Methods block. One
- * thread at a time opens, closes or deletes a group.
+ * Finds the Raft log of a group. It moves the log of a partition from Ratis' files into the journal when it opens (docs/formats/raft-log.md).
+ * Methods block. One thread at a time opens, closes or deletes a group.
  */
 public final class GroupLogStore implements LogStore {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLogStore.class);
@@ -71,10 +71,6 @@ public final class GroupLogStore implements LogStore {
 
     private JournalEntries entriesIn(Journal journal) {
         return new JournalEntries(journal.group(group.uuid()));
-    }
-
-    private boolean mayMove() {
-        return group.isPartition() && shared.takesLogs();
     }
 
     /** See {@link RaftLogFiles#forEachAfter}. */
@@ -127,13 +123,13 @@ public final class GroupLogStore implements LogStore {
     @Override
     public @Nullable JournalLog open(RaftServer.Division division, GroupMachine machine) throws IOException {
         EntryId checkpoint = JournalRaftLog.checkpointOf(machine);
-        JournalEntries found = inJournal();
-        if (found == null && !mayMove()) {
+        if (!group.isPartition()) {
             if (RaftLogFiles.prepare(folder, checkpoint.index())) {
                 warnOfRestart(checkpoint);
             }
             return null;
         }
+        JournalEntries found = inJournal();
         JournalWriter writer = shared.start();
         JournalEntries entries = found == null ? copyFiles(writer, checkpoint) : found;
         Files.write(marker, new byte[0]);

@@ -23,7 +23,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
@@ -51,11 +50,8 @@ public final class RatisJournal implements Closeable {
     private final Executor workers;
     private volatile @Nullable JournalWriter writer;
 
-    /**
-     * @param takesLogs whether a log moves from Ratis' files into the journal when it opens. Versions before feature level 4 would not find it
-     * @param onFailure must stop the process, because it is unknown what has reached the disk
-     */
-    public record Setup(JournalSettings settings, BooleanSupplier takesLogs, Consumer<Throwable> onFailure) {}
+    /** @param onFailure must stop the process, because it is unknown what has reached the disk */
+    public record Setup(JournalSettings settings, Consumer<Throwable> onFailure) {}
 
     /**
      * @param storage has the folders of the groups
@@ -84,10 +80,6 @@ public final class RatisJournal implements Closeable {
         return folder;
     }
 
-    boolean takesLogs() {
-        return setup.takesLogs.getAsBoolean();
-    }
-
     /** Null if there is no journal yet. */
     @Nullable
     JournalWriter writer() {
@@ -99,7 +91,7 @@ public final class RatisJournal implements Closeable {
         if (running == null) {
             Journal journal = Journal.openWithoutVotes(folder, setup.settings);
             journal.holdAtMost(0); // each open log has its new entries in memory
-            journal.recordEnds();
+
             journal.limitIndex(indexMemory.bytesMax());
             releaseClosed(journal);
             running = new JournalWriter(journal, this::shrink, setup.onFailure, workers);

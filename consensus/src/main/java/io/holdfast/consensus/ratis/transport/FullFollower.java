@@ -11,7 +11,9 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
  * takes entries again. An instance belongs to the steps of one appender.
  */
 final class FullFollower {
+    /** Part of the protocol: a failure reaches the leader only as text, and nodes of version 0.3 send and expect this one. */
     private static final String REFUSAL = "the disk of the follower has no room for these entries";
+
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The last entry that the follower had confirmed when it refused. */
