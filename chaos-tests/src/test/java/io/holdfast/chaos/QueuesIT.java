@@ -411,15 +411,23 @@ class QueuesIT extends QueueCluster {
                 settlement(held, Outcome.OUTCOME_UNSPECIFIED),
                 settlement(held, Outcome.OUTCOME_ACCEPT).setOutcomeValue(77),
                 settlement(held, Outcome.OUTCOME_EXTEND).setDelay(millis(1)),
-                settlement(held, Outcome.OUTCOME_RETRY)
-                        .setDelay(Duration.newBuilder().setSeconds(-1)));
-        for (Settlement.Builder bad : settlements) {
-            assertThatThrownBy(() -> settle(1, "sense", bad))
-                    .as(bad.toString())
-                    .isInstanceOfSatisfying(
-                            StatusRuntimeException.class,
-                            e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT));
-        }
+                settlement(held, Outcome.OUTCOME_EXTEND).setDelay(Durations.MAX_VALUE),
+                settlement(held, Outcome.OUTCOME_RETRY).setDelay(seconds(31 * 86_400)));
+        SettleRequest.Builder mixed =
+                SettleRequest.newBuilder().setTopic("sense").setGroup("g");
+        settlements.forEach(mixed::addSettlements);
+        mixed.addSettlements(settlement(held, Outcome.OUTCOME_EXTEND).setDelay(seconds(600)));
+        List<SettleResult> results = queue(1).settle(mixed.build()).getResultsList();
+        assertThat(results.subList(0, settlements.size()))
+                .extracting(result -> result.getError().getReason())
+                .containsOnly(io.holdfast.v1.ErrorReason.ERROR_REASON_INVALID_REQUEST);
+        assertThat(results.get(settlements.size()).hasError()).isFalse();
+        Settlement.Builder malformed = settlement(held, Outcome.OUTCOME_RETRY)
+                .setDelay(Duration.newBuilder().setSeconds(-1));
+        assertThatThrownBy(() -> settle(1, "sense", malformed))
+                .isInstanceOfSatisfying(
+                        StatusRuntimeException.class,
+                        e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT));
         Delivery foreign =
                 queue(0).poll(good.toBuilder().setGroup("other").build()).getDeliveries(0);
         assertThat(settle(2, "sense", settlement(foreign, Outcome.OUTCOME_ACCEPT)))

@@ -53,7 +53,7 @@ public final class QueueOperations implements ReceiveCall.Queues {
 
     private static final long BYTES_MAX = 4 << 20;
     private static final long WAIT_MS_MAX = 3_600_000;
-    private static final long RETRY_DELAY_MS_MAX = 30 * 24 * 3_600_000L;
+
     /** Answers are sent this long before the caller's deadline. */
     private static final long EARLY_MS = 20;
 
@@ -266,7 +266,7 @@ public final class QueueOperations implements ReceiveCall.Queues {
             for (ClientConsumer consumer : context.client().consumers().of(group.getTopic(), group.getName())) {
                 if (consumer.held() instanceof ClientLeases leases) {
                     leases.settled(
-                            request.getSettlementsList(), group.getConfig().getLease());
+                            SettlementRules.valid(request), group.getConfig().getLease());
                 }
             }
         }
@@ -279,7 +279,7 @@ public final class QueueOperations implements ReceiveCall.Queues {
         if (request.getSettlementsCount() > SETTLEMENTS_MAX) {
             throw Refusal.invalid("settle at most " + SETTLEMENTS_MAX + " records at a time");
         }
-        request.getSettlementsList().forEach(QueueOperations::check);
+
         if (request.hasTransaction()) {
             checkTransactional(request);
         }
@@ -288,7 +288,7 @@ public final class QueueOperations implements ReceiveCall.Queues {
                 group,
                 request.getSettlementsList(),
                 request.hasTransaction() ? request.getTransaction() : null);
-        windows.send(group, request.getSettlementsList());
+        windows.send(group, SettlementRules.valid(request));
         return written.thenApply(results -> SettleResponse.newBuilder()
                 .setHeader(node.headers().header())
                 .addAllResults(results)
@@ -303,20 +303,6 @@ public final class QueueOperations implements ReceiveCall.Queues {
         }
         if (request.getSettlementsList().stream().anyMatch(one -> one.getOutcome() != Outcome.OUTCOME_ACCEPT)) {
             throw Refusal.invalid("send other outcomes without the transaction: it can only accept records");
-        }
-    }
-
-    private static void check(Settlement settlement) {
-        if (settlement.getOutcome() == Outcome.UNRECOGNIZED || settlement.getOutcome() == Outcome.OUTCOME_UNSPECIFIED) {
-            throw Refusal.invalid("set the outcome of each settlement: accept, release, retry, reject or extend");
-        }
-        if (settlement.hasDelay()) {
-            boolean extend = settlement.getOutcome() == Outcome.OUTCOME_EXTEND;
-            Bounds.millis(
-                    "delay",
-                    settlement.getDelay(),
-                    extend ? GroupConfigs.LEASE_MS_MIN : 0,
-                    extend ? GroupConfigs.LEASE_MS_MAX : RETRY_DELAY_MS_MAX);
         }
     }
 

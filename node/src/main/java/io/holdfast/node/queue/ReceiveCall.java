@@ -307,11 +307,12 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
         if (of == null) {
             throw Refusal.invalid("open the stream before you settle");
         }
+        List<Settlement> valid = SettlementRules.valid(request);
         CompletableFuture<SettleResponse> answer;
         try {
             answer = queues.settle(context, of, request);
             synchronized (this) {
-                leases.settled(request.getSettlementsList(), of.getConfig().getLease());
+                leases.settled(valid, of.getConfig().getLease());
             }
         } catch (Refusal e) {
             answer = CompletableFuture.completedFuture(QueueOperations.refused(request, e));
@@ -324,7 +325,7 @@ final class ReceiveCall implements RequestStream<ReceiveRequest> {
         }
         answer.whenComplete((ok, failure) -> {
             answerSettles();
-            freeIfSettled(request.getSettlementsList());
+            freeIfSettled(valid);
         });
     }
 

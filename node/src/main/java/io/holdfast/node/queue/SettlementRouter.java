@@ -61,6 +61,7 @@ final class SettlementRouter {
         List<Integer> places = new ArrayList<>();
         for (int i = 0; i < results.length; i++) {
             try {
+                SettlementRules.check(settlements.get(i));
                 if (settlements.get(i).hasOffset() && !group.getConfig().hasStreamConsumer()) {
                     FeatureLevel.require(state.image(), FeatureLevel.FOURTH, "a settlement by offset");
                 }

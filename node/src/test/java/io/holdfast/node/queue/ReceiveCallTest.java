@@ -3,6 +3,7 @@ package io.holdfast.node.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.internal.v1.GroupRow;
@@ -12,12 +13,14 @@ import io.holdfast.v1.ConsumerStatus;
 import io.holdfast.v1.Credit;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.Outcome;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.PollResponse;
 import io.holdfast.v1.ReceiveRequest;
 import io.holdfast.v1.ReceiveResponse;
 import io.holdfast.v1.SettleRequest;
 import io.holdfast.v1.SettleResponse;
+import io.holdfast.v1.Settlement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -107,6 +110,19 @@ class ReceiveCallTest {
     }
 
     @Test
+    void shouldKeepTheLeaseOfAnInvalidSettlement() {
+        Settlement.Builder tooLate =
+                Settlement.newBuilder().setOutcome(Outcome.OUTCOME_RETRY).setDelay(Durations.fromDays(31));
+
+        callWithOneRecord()
+                .receive(ReceiveRequest.newBuilder()
+                        .setSettle(SettleRequest.newBuilder().addSettlements(tooLate))
+                        .build());
+
+        assertThat(queues.leases.tokens()).hasSize(1);
+    }
+
+    @Test
     void shouldRefuseAWindowBesideCredit() {
         callWithOneRecord()
                 .receive(ReceiveRequest.newBuilder()
@@ -120,6 +136,7 @@ class ReceiveCallTest {
     private static final class OneGroup implements ReceiveCall.Queues {
         private CompletableFuture<PollResponse> poll = new CompletableFuture<>();
         private final List<Delivery> released = new ArrayList<>();
+        private final ClientLeases leases = new ClientLeases(MemoryShare.of(1 << 20), System::nanoTime);
         private CompletableFuture<SettleResponse> settled =
                 CompletableFuture.completedFuture(SettleResponse.getDefaultInstance());
 
@@ -157,7 +174,7 @@ class ReceiveCallTest {
 
         @Override
         public ClientLeases newLeases() {
-            return new ClientLeases(MemoryShare.of(1 << 20), System::nanoTime);
+            return leases;
         }
 
         @Override
