@@ -12,6 +12,8 @@ import java.util.function.BooleanSupplier;
  * due at the same moments, so that the timer runs less often.
  */
 public final class RepeatedTask implements AutoCloseable {
+    private static final long ROUND_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final Runnable task;
     private final BooleanSupplier isNeeded;
     private final Executor executor;
@@ -31,6 +33,11 @@ public final class RepeatedTask implements AutoCloseable {
         long period = TimeUnit.MILLISECONDS.toNanos(periodMs);
         long untilNext = period - Math.floorMod(System.nanoTime(), period);
         schedule = timer.scheduleAtFixedRate(this::hand, untilNext, period, TimeUnit.NANOSECONDS);
+    }
+
+    /** The part of the time between two rounds in which this node was running. For a task that has several rounds per second. */
+    public static long runningNanos(long betweenRoundsNanos) {
+        return Math.min(betweenRoundsNanos, ROUND_NANOS_MAX);
     }
 
     private void hand() {

@@ -43,7 +43,7 @@ public final class ReaderCopies implements AutoCloseable {
 
     private final NodeContext node;
     private final ReaderTable table;
-    private final RunningTime time = new RunningTime();
+    private final RunningTime time = new RunningTime(System::nanoTime);
     private final AtomicLong revisionMs = new AtomicLong();
     private final Map<ReaderTable.Key, ReaderState> moved = new ConcurrentHashMap<>();
     private final SharedCall<Void> moveCopies = new SharedCall<>(this::copyMoved);

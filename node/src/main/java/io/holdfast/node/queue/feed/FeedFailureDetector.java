@@ -7,6 +7,7 @@ import io.holdfast.consensus.queue.NonExpiringLeases;
 import io.holdfast.consensus.queue.ReplicaQueues;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.request.RunningTime;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,23 +19,23 @@ import java.util.function.LongSupplier;
 
 /**
  * Detects the feeds of failed nodes, and releases their leases in the partitions that this node leads. A process that has ended is gone at
- * once. A node that only does not answer may be paused, so it keeps its leases for a while. So does a feed that no longer calls. Any thread.
+ * once. A node that only does not answer may be paused, so it keeps its leases for a while. So does a feed that no longer calls.
+ * Time counts only while this node is running. Any thread.
  */
 final class FeedFailureDetector {
     static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
     private final ClusterState state;
-    private final LongSupplier nanoTime;
-    private final Map<Integer, Long> silentSince = new ConcurrentHashMap<>();
+    private final RunningTime time;
+    private final Map<Integer, Long> silentMs = new ConcurrentHashMap<>();
     private final Map<Release, CompletableFuture<Void>> releasing = new ConcurrentHashMap<>();
-    private final SilentFeeds<Release> quiet;
+    private final SilentFeeds<Release> quiet = new SilentFeeds<>();
 
     private record Release(GroupId partition, NonExpiringLeases.Holder holder) {}
 
     FeedFailureDetector(ClusterState state, LongSupplier nanoTime) {
         this.state = state;
-        this.nanoTime = nanoTime;
-        quiet = new SilentFeeds<>(nanoTime);
+        time = new RunningTime(nanoTime);
     }
 
     /** Refuses a feed whose calls arrive although its node does not answer, because it would lose each lease at once. */
@@ -55,9 +56,7 @@ final class FeedFailureDetector {
         if (state.processes().hasEnded(name.node(), name.process())) {
             return true;
         }
-        long now = nanoTime.getAsLong();
-        return isSilent(name.node())
-                && now - silentSince.computeIfAbsent(name.node(), node -> now) >= SILENCE_MAX.toNanos();
+        return isSilent(name.node()) && silentMs.computeIfAbsent(name.node(), node -> 0L) >= SILENCE_MAX.toMillis();
     }
 
     private boolean isSilent(int node) {
@@ -67,7 +66,7 @@ final class FeedFailureDetector {
 
     /** Whether {@link #sweep} can have anything to do. */
     boolean hasWork() {
-        return !silentSince.isEmpty()
+        return !silentMs.isEmpty()
                 || !quiet.isEmpty()
                 || state.openReplicas().stream()
                         .anyMatch(replica -> replica.queues().isActive());
@@ -75,7 +74,9 @@ final class FeedFailureDetector {
 
     /** Call it several times per second. */
     void sweep() {
-        silentSince.keySet().removeIf(node -> !isSilent(node));
+        long lapMs = time.lapMs();
+        silentMs.keySet().removeIf(node -> !isSilent(node));
+        silentMs.replaceAll((node, ms) -> ms + lapMs);
         Map<Release, ReplicaQueues> holders = new HashMap<>();
         for (PartitionReplica replica : state.openReplicas()) {
             ReplicaQueues queues = replica.queues();
@@ -90,7 +91,7 @@ final class FeedFailureDetector {
                 // The next leader continues.
             }
         }
-        List<Release> abandoned = quiet.round(holders.keySet());
+        List<Release> abandoned = quiet.round(holders.keySet(), lapMs);
         holders.forEach((one, queues) -> {
             if (isGone(one.holder.member()) || abandoned.contains(one)) {
                 release(queues, one.holder);

@@ -55,13 +55,31 @@ class FeedFailureDetectorTest {
         state.setDown(2, true);
         assertThat(gone.isGone(FEED)).isFalse();
 
-        steps.pass(FeedFailureDetector.SILENCE_MAX.minusSeconds(1));
+        run(FeedFailureDetector.SILENCE_MAX.minusSeconds(1));
         assertThat(gone.isGone(FEED)).isFalse();
 
-        steps.pass(Duration.ofSeconds(1));
+        run(Duration.ofSeconds(1));
         assertThat(gone.isGone(FEED)).isTrue();
         assertThat(gone.isGone("a worker")).isFalse();
         assertThatThrownBy(() -> gone.called(GroupId.ofPartition(1, 0), new NonExpiringLeases.Holder(1, FEED)))
                 .hasMessageContaining("cannot reach");
+    }
+
+    @Test
+    void shouldNotCountAPauseOfThisNode() {
+        state.setDown(2, true);
+        assertThat(gone.isGone(FEED)).isFalse();
+
+        steps.pass(Duration.ofHours(1));
+        gone.sweep();
+
+        assertThat(gone.isGone(FEED)).isFalse();
+    }
+
+    private void run(Duration time) {
+        for (long ms = 0; ms < time.toMillis(); ms += 100) {
+            steps.pass(Duration.ofMillis(100));
+            gone.sweep();
+        }
     }
 }

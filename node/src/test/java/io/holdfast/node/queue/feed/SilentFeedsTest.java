@@ -2,6 +2,7 @@ package io.holdfast.node.queue.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.node.request.RunningTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -11,13 +12,14 @@ class SilentFeedsTest {
     private static final long SECONDS_MAX = SilentFeeds.QUIET_MAX.toSeconds();
 
     private final Steps steps = new Steps();
-    private final SilentFeeds<String> quiet = new SilentFeeds<>(steps::nanoTime);
+    private final SilentFeeds<String> quiet = new SilentFeeds<>();
+    private final RunningTime time = new RunningTime(steps::nanoTime);
 
     private List<String> afterSeconds(long seconds, String... holders) {
         List<String> found = List.of();
-        for (long second = 0; second < seconds; second++) {
-            steps.pass(Duration.ofSeconds(1));
-            found = quiet.round(Set.of(holders));
+        for (long round = 0; round < 2 * seconds; round++) {
+            steps.pass(Duration.ofMillis(500));
+            found = quiet.round(Set.of(holders), time.lapMs());
         }
         return found;
     }

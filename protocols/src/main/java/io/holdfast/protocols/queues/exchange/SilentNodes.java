@@ -1,5 +1,6 @@
 package io.holdfast.protocols.queues.exchange;
 
+import io.holdfast.node.request.RepeatedTask;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,9 +13,6 @@ import java.util.Set;
 final class SilentNodes {
     /** After a longer time between two rounds, the measurement starts again. */
     private static final Duration BREAK_MAX = Duration.ofSeconds(10);
-
-    /** More time between two rounds means that this node was paused. */
-    private static final Duration STEP_MAX = Duration.ofMillis(500);
 
     private final Map<Integer, Long> silentNanos = new HashMap<>();
     private long roundNanos;
@@ -29,7 +27,7 @@ final class SilentNodes {
         boolean hasWatched = leads && passed < BREAK_MAX.toNanos();
         roundNanos = nowNanos;
         silentNanos.keySet().removeIf(node -> !hasWatched || !down.contains(node));
-        silentNanos.replaceAll((node, nanos) -> nanos + Math.min(passed, STEP_MAX.toNanos()));
+        silentNanos.replaceAll((node, nanos) -> nanos + RepeatedTask.runningNanos(passed));
         down.forEach(node -> silentNanos.putIfAbsent(node, 0L));
     }
 
