@@ -20,7 +20,7 @@ final class IdleGroups {
 
     private final Duration expiry;
     private Map<UnusedGroup, Long> sinceNanos = Map.of();
-    private long seenTenure = Tenure.NONE;
+    private final Tenure seen = new Tenure();
 
     /** @param expiry zero: groups expire only in a crowded shard */
     IdleGroups(Duration expiry) {
@@ -29,10 +29,7 @@ final class IdleGroups {
 
     /** All times start again in a new {@link Tenure}, because another node may have had members that only a gateway knows. */
     IdleGroups in(long tenure) {
-        if (tenure != seenTenure) {
-            seenTenure = tenure;
-            sinceNanos = Map.of();
-        }
+        seen.continues(tenure, () -> sinceNanos = Map.of());
         return this;
     }
 

@@ -12,7 +12,21 @@ import io.holdfast.consensus.partition.PartitionReplica;
 public final class Tenure {
     public static final long NONE = -1;
 
-    private Tenure() {}
+    private volatile long seen = NONE;
+
+    /**
+     * Whether the tenure is that of the last call. Otherwise it counts as a use, because only another node knows whether there was one.
+     *
+     * @param use runs first, so that no other thread finds the old time of use in the new tenure
+     */
+    public boolean continues(long tenure, Runnable use) {
+        if (tenure == seen) {
+            return true;
+        }
+        use.run();
+        seen = tenure;
+        return false;
+    }
 
     /** A number that changes when another node may have seen a use. {@link #NONE} while the replica neither leads nor is hibernated. */
     public static long of(ClusterState state, PartitionReplica replica) {

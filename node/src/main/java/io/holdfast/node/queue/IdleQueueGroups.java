@@ -51,13 +51,13 @@ public final class IdleQueueGroups implements AutoCloseable {
     private final QueueGroupDirectory directory;
     private final Map<Long, Use> uses = new ConcurrentHashMap<>();
     private final Set<Long> deleting = ConcurrentHashMap.newKeySet();
-    private final RunningTime time = new RunningTime();
+    private final RunningTime time = new RunningTime(System::nanoTime);
     private final RepeatedTask ticks;
     private volatile Consumer<QueueGroup> onExpired = group -> {};
     private volatile QueueGroups known = QueueGroups.EMPTY;
     private volatile List<GroupRow> expiring = List.of();
 
-    private record Use(AtomicLong idleMs, AtomicInteger waiting, AtomicLong tenure) {}
+    private record Use(AtomicLong idleMs, AtomicInteger waiting, Tenure tenure) {}
 
     IdleQueueGroups(NodeContext node, QueueGroupDirectory directory) {
         this.node = node;
@@ -77,7 +77,7 @@ public final class IdleQueueGroups implements AutoCloseable {
 
     private Use of(GroupRow group) {
         return uses.computeIfAbsent(
-                group.getGroupId(), id -> new Use(new AtomicLong(), new AtomicInteger(), new AtomicLong(Tenure.NONE)));
+                group.getGroupId(), id -> new Use(new AtomicLong(), new AtomicInteger(), new Tenure()));
     }
 
     private static boolean isWatched(GroupRow group) {
@@ -151,12 +151,9 @@ public final class IdleQueueGroups implements AutoCloseable {
         PartitionReplica replica = node.state().replica(GroupId.ofPartition(group.getTopicId(), 0));
         long tenure = replica == null ? Tenure.NONE : Tenure.of(node.state(), replica);
         Use use = of(group);
-        if (tenure != Tenure.NONE && tenure == use.tenure.get()) {
-            return use.idleMs.addAndGet(elapsedMs);
-        }
-        use.idleMs.set(0); // first, so that no other thread finds the old time in the new tenure
-        use.tenure.set(tenure);
-        return 0;
+        return use.tenure.continues(tenure, () -> use.idleMs.set(0)) && tenure != Tenure.NONE
+                ? use.idleMs.addAndGet(elapsedMs)
+                : 0;
     }
 
     private boolean canBeUsedHere(MetadataImage image, GroupRow group) {

@@ -26,7 +26,7 @@ final class QueueUsage {
     private boolean isEnding;
     private long usedNanos;
     /** In this tenure, {@link #usedNanos} covers all uses. */
-    private long seenTenure;
+    private final Tenure seen = new Tenure();
 
     QueueUsage(
             long groupId,
@@ -41,7 +41,7 @@ final class QueueUsage {
         this.serial = serial;
         replica = coordinator.replica();
         usedNanos = serial.nanoTime();
-        seenTenure = tenure.getAsLong();
+        noteTenure();
     }
 
     /** Only in a task of the coordinator, like {@link #noteTenure} and {@link #checkOpen}. */
@@ -49,12 +49,11 @@ final class QueueUsage {
         usedNanos = serial.nanoTime();
     }
 
-    /** A new {@link Tenure} counts as a use, because only another node knows whether there was one. Returns whether there is a tenure. */
+    /** Returns whether there is a tenure. */
     boolean noteTenure() {
         long now = tenure.getAsLong();
-        if (now != Tenure.NONE && now != seenTenure) {
-            seenTenure = now;
-            used();
+        if (now != Tenure.NONE) {
+            seen.continues(now, this::used);
         }
         return now != Tenure.NONE;
     }
