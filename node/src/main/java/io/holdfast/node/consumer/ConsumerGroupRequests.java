@@ -40,7 +40,7 @@ final class ConsumerGroupRequests {
                         "subscribe to topics by name, or by prefix with a * at the end: '" + topic + "' is neither");
             }
         }
-        Bounds.millis("processing_timeout", request.getProcessingTimeout(), 0, Long.MAX_VALUE);
+
         GroupNames.checkPlace(request.getInstanceId(), request.getRack());
         if (request.getOwnedCount() > PARTITIONS_MAX) {
             throw Refusal.invalid("report at most " + PARTITIONS_MAX + " owned partitions");
