@@ -111,13 +111,26 @@ public final class Retention implements AutoCloseable {
                 || config.getProtectUnsettled()
                 || isHeldByRelay(replica, config.getRetainBytes());
         replica.writes().limits().setFull(rejects && isFull(replica, config.getRetainBytes()));
-        return new Candidate(
-                config,
-                replica,
-                dueByAge(state.image(), topic, replica),
-                dueBySize(config, replica),
-                keptSettledFrom(config, replica),
-                holders.neededByQueueGroups(replica));
+        long byAge = dueByAge(state.image(), topic, replica);
+        long bySize = dueBySize(config, replica);
+        long keptSettled = keptSettledFrom(config, replica);
+        long unsettled = holders.neededByQueueGroups(replica);
+        long limit = Long.MAX_VALUE;
+        if (config.getProtectUnsettled() || deletesSettled(config, unsettled)) {
+            // A queue group that is deleted meanwhile holds no records, but it has not settled them.
+            long settled =
+                    deletesSettled(config, unsettled) ? Longs.min(unsettled, keptSettled, replica.stableOffset()) : 0;
+            long due = Longs.max(byAge, bySize, settled);
+            limit = replica.log().startWithout(config.getProtectUnsettled() ? Math.min(due, unsettled) : due);
+        }
+        return new Candidate(config, replica, byAge, bySize, keptSettled, unsettled, limit);
+    }
+
+    /** In a work queue, records wait for its one queue group, even if consumer groups have read them. */
+    private static boolean deletesSettled(TopicConfig config, long unsettled) {
+        return config.getSettled() == SettledRetention.SETTLED_RETENTION_INTEREST
+                || (config.getSettled() == SettledRetention.SETTLED_RETENTION_WORK_QUEUE
+                        && unsettled != RecordHolders.NONE);
     }
 
     /** The records before this offset are beyond the limits of age or size. */
@@ -220,27 +233,19 @@ public final class Retention implements AutoCloseable {
      * @param bySize offset up to which size requires it
      * @param keptSettled the first offset that stays although it is settled
      * @param unsettled the first offset that a queue group needs
+     * @param limit no trim goes further; {@code Long.MAX_VALUE} if groups have no effect on the topic's records
      */
     private record Candidate(
-            TopicConfig config, PartitionReplica replica, long byAge, long bySize, long keptSettled, long unsettled) {
+            TopicConfig config,
+            PartitionReplica replica,
+            long byAge,
+            long bySize,
+            long keptSettled,
+            long unsettled,
+            long limit) {
         /** Whether their positions can change the result. To get them takes a request to each shard. */
         boolean dependsOnConsumerGroups() {
-            return (config.getProtectUnsettled() || deletesSettled())
-                    && limit() > replica.log().startOffset();
-        }
-
-        /** No trim goes further. A queue group that is deleted meanwhile holds no records, but it has not settled them. */
-        long limit() {
-            long settled = deletesSettled() ? Longs.min(unsettled, keptSettled, replica.stableOffset()) : 0;
-            long due = Longs.max(byAge, bySize, settled);
-            return replica.log().startWithout(config.getProtectUnsettled() ? Math.min(due, unsettled) : due);
-        }
-
-        /** In a work queue, records wait for its one queue group, even if consumer groups have read them. */
-        private boolean deletesSettled() {
-            return config.getSettled() == SettledRetention.SETTLED_RETENTION_INTEREST
-                    || (config.getSettled() == SettledRetention.SETTLED_RETENTION_WORK_QUEUE
-                            && unsettled != RecordHolders.NONE);
+            return limit != Long.MAX_VALUE && limit > replica.log().startOffset();
         }
 
         Map<Cause, Long> due(long unread) {
@@ -252,7 +257,7 @@ public final class Retention implements AutoCloseable {
                     Cause.SIZE,
                     Math.min(bySize, stable),
                     Cause.SETTLED,
-                    deletesSettled() && hasGroups ? Math.min(keptSettled, stable) : 0);
+                    deletesSettled(config, unsettled) && hasGroups ? Math.min(keptSettled, stable) : 0);
         }
     }
 
