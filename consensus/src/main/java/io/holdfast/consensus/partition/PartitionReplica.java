@@ -223,7 +223,7 @@ public final class PartitionReplica implements Replica {
 
     /** Called when the replica has been deleted. Ends the calls that wait for records or for a leader. */
     void gone() {
-        lifecycle.failed("this node no longer has a replica of the partition");
+        lifecycle.deleted("this node no longer has a replica of the partition");
         writes.refuseWaiting();
         ends.wakeAll();
     }

@@ -29,6 +29,9 @@ final class ReplicaLifecycle {
             boolean isHibernated,
             @Nullable String failure) implements Phase {}
 
+    /** Deleted while it was open. A call that still has the replica asks its closed state machine. */
+    private record Deleted(PartitionMachine machine, String reason) implements Phase {}
+
     private final ReplicatedGroup group;
     /** Changed under this object's lock. */
     private volatile Phase phase;
@@ -68,7 +71,7 @@ final class ReplicaLifecycle {
             String damage = open.machine.damage();
             return damage != null ? damage : group.isAlive() ? null : "the replica has stopped";
         }
-        return ((Closed) now).failure;
+        return now instanceof Deleted deleted ? deleted.reason : ((Closed) now).failure;
     }
 
     boolean isCopying() {
@@ -95,7 +98,10 @@ final class ReplicaLifecycle {
     <T, E extends Exception> T ask(Question<PartitionMachine, T, E> whenOpen, Question<HibernatedLog, T, E> whenClosed)
             throws IOException, E {
         Phase now = phase;
-        return now instanceof Open open ? whenOpen.of(open.machine) : whenClosed.of(((Closed) now).log);
+        if (now instanceof Closed closed) {
+            return whenClosed.of(closed.log);
+        }
+        return whenOpen.of(now instanceof Open open ? open.machine : ((Deleted) now).machine);
     }
 
     /** Closes the files of a closed replica if no read has used them for this long. */
@@ -119,7 +125,15 @@ final class ReplicaLifecycle {
         replace(new Open(machine, false));
     }
 
-    /** Called when the replica could not be opened, or is being deleted. */
+    synchronized void deleted(String reason) {
+        if (phase instanceof Open open) {
+            phase = new Deleted(open.machine, reason);
+        } else {
+            failed(reason);
+        }
+    }
+
+    /** Called when the replica could not be opened. */
     synchronized void failed(String reason) {
         if (phase instanceof Closed closed) {
             closed.log.freeze();

@@ -129,6 +129,10 @@ public final class SinglePartition implements Closeable {
         partitions.hibernate(replica);
     }
 
+    public void delete() throws IOException {
+        partitions.delete(replica, false);
+    }
+
     /** As if the process had ended: without a checkpoint of what was applied last. */
     public void stop() throws IOException {
         partitions.close(replica);
