@@ -790,6 +790,25 @@ class DurableDestinationsIT {
     }
 
     @Test
+    void shouldGoOnAfterARecordForATemporaryQueueOfLengthZero() throws Exception {
+        client.topics()
+                .create(
+                        "short",
+                        TopicConfig.builder().subjects(List.of("short.>")).build());
+        String queue = channel.queueDeclare(
+                        "", false, true, true, Map.of("x-max-length", 0, "x-overflow", "reject-publish"))
+                .getQueue();
+        channel.queueBind(queue, SUBJECTS, "short.#");
+
+        try (Producer producer = client.newProducer()) {
+            producer.send(record("short", "short.a", 1)).join();
+        }
+
+        awaitRelayed("short");
+        assertThat(channel.messageCount(queue)).isZero();
+    }
+
+    @Test
     void shouldGoOnAfterARecordThatExceedsTheMemoryOfATemporaryQueue() throws Exception {
         client.topics()
                 .create(

@@ -108,7 +108,12 @@ public record QueueSettings(
     /** Whether a message that a temporary queue has rejected must not be offered again: it is a dead letter now, or it never fits. */
     public boolean rejectsForGood(BrokerMessage message) {
         return (overflow == Overflow.REJECT_PUBLISH_DLX && deadLetterExchange != null)
-                || (bytesMax != null && message.body().size() > bytesMax);
+                || exceedsLimits(1, message.body().size());
+    }
+
+    /** Whether so many ready messages are more than the declaration permits. */
+    public boolean exceedsLimits(long messages, long bodyBytes) {
+        return (lengthMax != null && messages > lengthMax) || (bytesMax != null && bodyBytes > bytesMax);
     }
 
     /** Whether a temporary queue can lose messages for which it has no room, instead of failing their publishers. Cheap enough for each message. */

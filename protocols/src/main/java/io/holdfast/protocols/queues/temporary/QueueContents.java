@@ -116,10 +116,7 @@ final class QueueContents {
     }
 
     private boolean exceedsLimits(int moreMessages, long moreBytes) {
-        Long lengthMax = settings.lengthMax();
-        Long bytesMax = settings.bytesMax();
-        return (lengthMax != null && ready.size() + moreMessages > lengthMax)
-                || (bytesMax != null && ready.bodyBytes() + moreBytes > bytesMax);
+        return settings.exceedsLimits((long) ready.size() + moreMessages, ready.bodyBytes() + moreBytes);
     }
 
     /** Lets one message in whose delay has ended, as if it were published now. False if there is none. */
