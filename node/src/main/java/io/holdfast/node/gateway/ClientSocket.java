@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A client's connection in any protocol: its address, and the users for whose limits it counts. Any thread. */
 public final class ClientSocket {
+    /** A response in JSON needs memory for each record, and for its text. */
+    public static final int JSON_COPIES = 2;
+
     private static final int SMALL_READ_BYTES = 16 << 10;
 
     private final Channel channel;
@@ -90,8 +93,8 @@ public final class ClientSocket {
     }
 
     /** The memory of the response to one request. The caller closes it. */
-    PendingResponse newResponse() {
-        return new PendingResponse(this, new ResponseSlot(recipient, 1));
+    PendingResponse newResponse(int copies) {
+        return new PendingResponse(this, new ResponseSlot(recipient, copies));
     }
 
     /** The memory of the next response, in a protocol that answers one request at a time with JSON. */
@@ -100,7 +103,7 @@ public final class ClientSocket {
     }
 
     private PendingResponse newJsonResponse() {
-        ResponseSlot slot = new ResponseSlot(recipient, 2); // a record and its text
+        ResponseSlot slot = new ResponseSlot(recipient, JSON_COPIES);
         closed.thenRun(slot::close);
         return new PendingResponse(this, slot);
     }

@@ -167,7 +167,16 @@ public final class CommandConnection {
      */
     public <T> CompletableFuture<Void> deliverResult(
             Function<RequestContext, CompletableFuture<T>> calls, ToLongFunction<T> bytes, Consumer<T> deliver) {
-        PendingResponse memory = socket.newResponse();
+        return deliverResult(1, calls, bytes, deliver);
+    }
+
+    /** @param copies how many bytes the result needs for each byte of a record, such as {@link ClientSocket#JSON_COPIES} */
+    public <T> CompletableFuture<Void> deliverResult(
+            int copies,
+            Function<RequestContext, CompletableFuture<T>> calls,
+            ToLongFunction<T> bytes,
+            Consumer<T> deliver) {
+        PendingResponse memory = socket.newResponse(copies);
         CompletableFuture<Void> room = output.whenRoom();
         return (room.isDone() ? room : room.thenRunAsync(() -> {}, loop()))
                 .thenCompose(ok -> calls.apply(memory.reserving(context())))

@@ -255,7 +255,7 @@ public final class GatewayConnection {
                     bytes.readableBytes(),
                     new CompletableFuture<>(),
                     new CompletableFuture<>(),
-                    socket.newResponse());
+                    socket.newResponse(1));
             unanswered.add(request);
             unansweredBytes += request.size();
             Runnable task = () -> run(request);

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.ClientSocket;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.subject.live.LiveMessage;
@@ -124,6 +125,7 @@ public final class JetStreamSession {
                     case "STREAM.MSG.GET" -> gets.run(() -> call(operation(parts.group(1), name, ""), replyTo, body));
                     case "DIRECT.GET" ->
                         gets.run(() -> reply(
+                                1,
                                 context -> messages.getDirect(
                                         context, name.stream(), Strings.nullToEmpty(parts.group(3)), body, replyTo),
                                 failure -> MessageRequests.directFailure(failure, replyTo)));
@@ -180,6 +182,7 @@ public final class JetStreamSession {
         CompletableFuture<Void> earlier =
                 CompletableFuture.allOf(synced(), router.kept().stored());
         return reply(
+                ClientSocket.JSON_COPIES,
                 context -> earlier.thenCompose(ok -> jetStream.catalog.supportsNow(context, JetStream.FEATURE_LEVEL))
                         .thenComposeAsync(
                                 isEnabled -> {
@@ -197,9 +200,11 @@ public final class JetStreamSession {
     }
 
     private CompletableFuture<?> reply(
-            Function<RequestContext, CompletableFuture<LiveMessage>> calls, Function<Throwable, LiveMessage> failed) {
+            int copies,
+            Function<RequestContext, CompletableFuture<LiveMessage>> calls,
+            Function<Throwable, LiveMessage> failed) {
         return connection
-                .deliverResult(calls, reply -> reply.record().sizeInBytes(), reply -> {
+                .deliverResult(copies, calls, reply -> reply.record().sizeInBytes(), reply -> {
                     if (!inboxes.deliver(reply.subject(), reply)) {
                         route(reply);
                     }
