@@ -99,11 +99,13 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
 
   /** Yields no further record of these partitions, or of any. The consumer keeps them. */
   pause(partitions?: readonly TopicPartition[]): void {
-    this.#setPaused(true, partitions);
+    this.#paused.pause(partitions);
+    this.#member?.rewind();
   }
 
   resume(partitions?: readonly TopicPartition[]): void {
-    this.#setPaused(false, partitions);
+    this.#paused.resume(partitions, this.#member?.owned ?? []);
+    this.#member?.rewind();
   }
 
   /** Moves the group in one partition, or in all. A consumer of one topic needs no `topic`. */
@@ -131,16 +133,11 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
     });
   }
 
-  #setPaused(isPaused: boolean, partitions?: readonly TopicPartition[]): void {
-    this.#paused.set(isPaused, partitions);
-    this.#member?.rewind();
-  }
-
   /** Reads ahead of the loop, so that a failure does not wait behind records. */
   async #read(): Promise<void> {
     if (this.#isReading) return;
     this.#isReading = true;
-    const first = () => ({ open: { ...this.#open, paused: this.#paused.toApi([]) } });
+    const first = () => ({ open: { ...this.#open, paused: this.#paused.toApi() } });
     this.register();
     try {
       for await (const [response, stream] of this.cluster.stream(RecordService.Consume, first, { signal: this.stopped, onFailure: this.#lose })) {

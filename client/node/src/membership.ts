@@ -121,7 +121,7 @@ export class Membership {
     // One at a time, so that a seek that fails does not fail another one.
     this.#sentSeeks = this.#dueSeeks.splice(0, 1);
     this.#isRewindDue = this.#dueSeeks.length > 0;
-    const [paused, seeks] = [this.paused.toApi(this.owned), this.#sentSeeks.map(({ target }) => target)];
+    const [paused, seeks] = [this.paused.toApi(), this.#sentSeeks.map(({ target }) => target)];
     this.stream.write({ rewind: { kept: this.#begun, keptDeletions: this.#deletions, assignments: this.#assignments, paused, seeks } });
   }
 

@@ -16,29 +16,32 @@ export function without(partitions: readonly TopicPartition[], others: readonly 
 /** The partitions that a program has paused. They need not be those of its consumer. */
 export class PausedPartitions {
   #isAll = false;
-  /** The paused ones. If all are paused: the resumed ones. */
-  #exceptions: TopicPartition[] = [];
+  #partitions: TopicPartition[] = [];
 
-  get isEmpty(): boolean {
-    return !this.#isAll && !this.#exceptions.length;
+  /** @param partitions absent: all, also later ones */
+  pause(partitions?: readonly TopicPartition[]): void {
+    const given = partitions === undefined ? [] : checked(partitions);
+    this.#isAll ||= partitions === undefined;
+    this.#partitions = [...without(this.#partitions, given), ...given];
   }
 
-  /** @param partitions absent: all */
-  set(isPaused: boolean, partitions?: readonly TopicPartition[]): void {
-    if (partitions === undefined) {
-      [this.#isAll, this.#exceptions] = [isPaused, []];
-      return;
-    }
-    check('partitions', partitions, 'array');
-    const given = partitions.map((one) => {
-      if (typeof one?.topic !== 'string') throw new TypeError('a partition is an object such as { topic, partition }');
-      return { topic: one.topic, partition: checkInteger('partition', one.partition, 0) };
-    });
-    this.#exceptions = [...without(this.#exceptions, given), ...(isPaused === this.#isAll ? [] : given)];
+  /** If all are paused and some are resumed, the other `owned` ones stay paused, but later ones do not. */
+  resume(partitions: readonly TopicPartition[] | undefined, owned: readonly TopicPartition[]): void {
+    const given = partitions === undefined ? undefined : checked(partitions);
+    if (given?.length === 0) return;
+    if (this.#isAll) this.pause(owned);
+    [this.#isAll, this.#partitions] = [false, given ? without(this.#partitions, given) : []];
   }
 
-  toApi(owned: TopicPartition[]): Paused {
-    if (!this.#isAll) return { partitions: this.#exceptions };
-    return this.#exceptions.length ? { partitions: without(owned, this.#exceptions) } : { all: true };
+  toApi(): Paused {
+    return this.#isAll ? { all: true } : { partitions: this.#partitions };
   }
+}
+
+function checked(partitions: readonly TopicPartition[]): TopicPartition[] {
+  check('partitions', partitions, 'array');
+  return partitions.map((one) => {
+    if (typeof one?.topic !== 'string') throw new TypeError('a partition is an object such as { topic, partition }');
+    return { topic: one.topic, partition: checkInteger('partition', one.partition, 0) };
+  });
 }

@@ -45,10 +45,10 @@ describe('a consumer', { concurrency: true }, () => {
     const consumer = connectQuietly(t, { addresses: [proxy.address, ADDRESS] }).client.consumer([topic, other], topic, recordEvents(events));
     const iterator = consumer[Symbol.asyncIterator]();
     consumer.pause();
-    consumer.resume([{ topic: other, partition: 0 }]);
 
     const next = iterator.next();
     await until(() => events.length === 1);
+    consumer.resume([{ topic: other, partition: 0 }]);
     proxy.kill();
     await until(() => events.length === 3);
     await client.producer(other).send({ value: 'resumed' });
@@ -56,6 +56,16 @@ describe('a consumer', { concurrency: true }, () => {
     assert.equal(`${(await next).value.value}`, 'resumed');
     consumer.resume();
     assert.equal(`${(await iterator.next()).value.value}`, 'paused');
+  });
+
+  test('pauses no later partition after it has resumed some of all', async (t) => {
+    const { client, topic } = await newTopic(t, ['later']);
+    const consumer = client.consumer(topic, topic);
+
+    consumer.pause();
+    consumer.resume([{ topic, partition: 1 }]);
+
+    assert.deepEqual(await values(consumer, 1), ['later']);
   });
 
   test('seeks before its loop, in a callback, and between records', async (t) => {
