@@ -10,7 +10,7 @@ import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.Position;
 import io.holdfast.client.SettledRetention;
 import io.holdfast.client.TopicConfig;
-import io.holdfast.node.metadata.SystemTopics;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.v1.ListTopicsRequest;
 import io.holdfast.v1.TopicServiceGrpc;
 import java.io.IOException;
@@ -167,7 +167,7 @@ class KafkaAdminIT extends KafkaCluster {
 
         assertThat(admin.listConfigResources().all().get())
                 .contains(topic("paged-a"), new ConfigResource(ConfigResource.Type.BROKER, "3"))
-                .noneMatch(one -> SystemTopics.isSystem(one.name()));
+                .noneMatch(one -> TopicRole.ofName(one.name()) == TopicRole.SHARD);
         assertThat(admin.listPartitionReassignments().reassignments().get()).isEmpty();
     }
 

@@ -10,7 +10,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.holdfast.cli.mirror.SteppedMirror;
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.Position;
@@ -32,6 +34,7 @@ import io.holdfast.internal.v1.SchemaRow;
 import io.holdfast.internal.v1.SchemaVersionRow;
 import io.holdfast.node.Node;
 import io.holdfast.v1.RetainedMessage;
+import io.holdfast.v1.TopicEntry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -215,6 +218,25 @@ class SchemaCopiesTest {
 
         assertThat(main.end(NAME)).isEqualTo(end);
         assertThat(main.run(0, "export")).contains("orders").doesNotContain(NAME);
+    }
+
+    @Test
+    void shouldLetNeitherTheTopicNorAMirrorJoinAProject() throws InterruptedException {
+        standby.catchUp(main, "orders");
+
+        Map.of(NAME, main, "orders", standby).forEach((topic, site) -> {
+            byte[] entry = TopicEntry.newBuilder()
+                    .setProject("holdfast")
+                    .setId(topic)
+                    .putLabels("team", "shop")
+                    .build()
+                    .toByteArray();
+            assertThatThrownBy(() -> site.client.backups().projects().restore(topic, entry))
+                    .as(topic)
+                    .isInstanceOfSatisfying(
+                            HoldfastException.class,
+                            e -> assertThat(e.reason()).isEqualTo(ErrorReason.TOPIC_READ_ONLY));
+        });
     }
 
     @Test

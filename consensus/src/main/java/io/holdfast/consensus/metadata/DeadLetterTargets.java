@@ -48,7 +48,7 @@ public final class DeadLetterTargets {
     }
 
     private static @Nullable String obstacle(TopicRow topic) {
-        if (Topics.isOfNodes(topic)) {
+        if (!TopicRole.permits(topic, TopicUse.ROUTE)) {
             return "is a system topic";
         }
         if (topic.getEntry().getDeleted()) {

@@ -114,7 +114,7 @@ final class MirrorCommands {
 
     private MetadataImage setRole(SetMirrorRoleCommand command) {
         TopicRow topic = image.topic(command.getTopicId());
-        if (topic == null || Topics.isSystem(topic.getName())) {
+        if (topic == null || TopicRole.SHARD.isOf(topic)) {
             context.refuse(MetadataResult.METADATA_RESULT_TOPIC_NOT_FOUND);
             return image;
         }

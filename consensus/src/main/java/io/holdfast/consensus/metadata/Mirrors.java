@@ -8,7 +8,7 @@ import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.MirrorRole;
 import org.jspecify.annotations.Nullable;
 
-/** What the role of a topic in a mirror permits. See docs/design/backups.md. */
+/** The states of a {@link TopicRole#COPY}. See docs/design/backups.md. */
 public final class Mirrors {
     private Mirrors() {}
 
@@ -54,19 +54,6 @@ public final class Mirrors {
                         .map(TopicRow::getMirror)
                         .anyMatch(other -> other.getRole() == MirrorRole.MIRROR_ROLE_PROMOTING
                                 && other.getSource().startsWith(cluster));
-    }
-
-    /** @throws Refusal TOPIC_READ_ONLY unless clients may change the topic's records and settings */
-    public static void checkWritable(@Nullable TopicRow topic) {
-        SchemaTopic.checkOther(topic);
-        checkPromoted(topic);
-    }
-
-    /** @throws Refusal TOPIC_READ_ONLY */
-    public static void checkPromoted(@Nullable TopicRow topic) {
-        if (topic != null && isReadOnly(topic)) {
-            throw Refusal.readOnly("topic '" + topic.getName() + "'");
-        }
     }
 
     /** Whether a mirror that knows this epoch may write to the topic. */

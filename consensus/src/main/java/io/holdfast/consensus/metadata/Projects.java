@@ -45,12 +45,12 @@ public final class Projects {
 
     /** Whether any project has the topic. */
     private static boolean isListed(TopicRow topic) {
-        return !topic.getEntry().getDeleted() && !Topics.isSystem(topic.getName());
+        return !topic.getEntry().getDeleted() && TopicRole.permits(topic, TopicUse.LIST);
     }
 
     /** Whether the list of a project's topics can show it. */
     public static boolean isShown(TopicRow topic) {
-        return isListed(topic) && Topics.isOfClients(topic);
+        return isListed(topic) && TopicRole.permits(topic, TopicUse.MATCH);
     }
 
     /** The name for a new topic. It is in use if the project has this topic already. */

@@ -41,10 +41,10 @@ final class QueueGroupCommands {
     }
 
     MetadataImage create(CreateGroupCommand command) {
-        if (SchemaTopic.refuses(image, image.topic(command.getTopic()), context)) { // a queue can delete its topic
+        TopicRow topic = image.topic(command.getTopic());
+        if (TopicRole.refuses(image, topic, TopicUse.GROUP, context)) {
             return image;
         }
-        TopicRow topic = image.topic(command.getTopic());
         if (topic == null) {
             context.refuse(MetadataResult.METADATA_RESULT_TOPIC_NOT_FOUND);
             return image;

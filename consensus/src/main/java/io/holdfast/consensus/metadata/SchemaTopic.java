@@ -1,10 +1,8 @@
 package io.holdfast.consensus.metadata;
 
 import com.google.protobuf.util.Durations;
-import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.v1.Compaction;
-import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.TopicConfig;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -42,21 +40,5 @@ public final class SchemaTopic {
     /** Whether the end of the topic has moved so far that a recovery has skipped offsets. Rows can then be lost. */
     public static boolean isSkip(long oldEnd, long newEnd) {
         return newEnd - oldEnd >= Recoveries.SKIP_MIN / 2;
-    }
-
-    /** Refuses a command that concerns the registry's topic. */
-    static boolean refuses(MetadataImage image, @Nullable TopicRow topic, CommandContext context) {
-        boolean isRefused = isRegistry(topic) && image.supports(FeatureLevel.FOURTH);
-        if (isRefused) {
-            context.refuse(RESERVED);
-        }
-        return isRefused;
-    }
-
-    /** @throws Refusal TOPIC_READ_ONLY if the topic is the registry's */
-    public static void checkOther(@Nullable TopicRow topic) {
-        if (isRegistry(topic)) {
-            throw Refusal.of(ErrorReason.ERROR_REASON_TOPIC_READ_ONLY, RESERVED);
-        }
     }
 }

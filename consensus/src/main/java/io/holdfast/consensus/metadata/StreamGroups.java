@@ -52,7 +52,7 @@ public final class StreamGroups {
 
     /** Whether the topic is a stream that removes the records which its groups have finished. A mirror leaves that to its source. */
     public static boolean deletesSettled(TopicRow topic) {
-        return !Mirrors.isReadOnly(topic) && hasSettledRetention(topic);
+        return TopicRole.permits(topic, TopicUse.EXPIRE) && hasSettledRetention(topic);
     }
 
     public static boolean hasSettledRetention(TopicRow topic) {

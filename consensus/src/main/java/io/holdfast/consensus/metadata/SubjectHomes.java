@@ -69,7 +69,7 @@ public final class SubjectHomes {
 
     /** Whether the records of a topic usually have subjects, so that they are worth an index. */
     public static boolean storesSubjects(TopicRow topic) {
-        return topic.getConfig().getSubjectsCount() > 0 || topic.getName().equals(FALLBACK);
+        return topic.getConfig().getSubjectsCount() > 0 || TopicRole.permits(topic, TopicUse.STORE_ANY_SUBJECT);
     }
 
     List<String> filtersOf(String topic) {
@@ -113,7 +113,7 @@ public final class SubjectHomes {
         TopicRow topic = topics.get(name);
         return topic == null
                         || topic.getDeadLettersOf() != 0
-                        || Topics.isOfNodes(topic)
+                        || !TopicRole.permits(topic, TopicUse.ROUTE)
                         || (topic.getConfig().hasStream() && storesSubjects(topic))
                 ? null
                 : new Home(topic, true);

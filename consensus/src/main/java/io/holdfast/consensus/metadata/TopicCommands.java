@@ -151,7 +151,7 @@ final class TopicCommands {
 
     private MetadataImage delete(DeleteTopicCommand command) {
         TopicRow topic = image.topic(command.getName());
-        if (!Mirrors.isReadOnly(topic) && SchemaTopic.refuses(image, topic, context)) {
+        if (TopicRole.refuses(image, topic, TopicUse.DELETE, context)) {
             return image;
         }
         if (topic == null

@@ -117,18 +117,8 @@ public record Topics(
     }
 
     /** Whether the partitions of this topic store the cluster's own state instead of records. */
-    public static boolean isSystem(String name) {
+    static boolean isSystem(String name) {
         return name.equals(CONSUMER_GROUPS) || name.startsWith(RESERVED);
-    }
-
-    /** Whether the topic holds state of the cluster, so that no message is routed to it or from it. */
-    static boolean isOfNodes(TopicRow topic) {
-        return isSystem(topic.getName()) || SchemaTopic.isRegistry(topic);
-    }
-
-    /** Whether the lists and patterns of clients have the topic. They leave out those that nodes create for themselves, but not dead letters. */
-    public static boolean isOfClients(TopicRow topic) {
-        return !isOfNodes(topic) && !topic.getName().equals(SubjectHomes.FALLBACK);
     }
 
     /** Whether this is the name of a deleted topic that stays for its {@link DrainingGroups}, for the relay, or for {@link BackupHolds}. */

@@ -8,7 +8,7 @@ import io.holdfast.consensus.consumer.ReplicaConsumerGroups;
 import io.holdfast.consensus.dedup.DedupTable;
 import io.holdfast.consensus.dedup.MessageId;
 import io.holdfast.consensus.dedup.ReplicaMessageIds;
-import io.holdfast.consensus.metadata.Mirrors;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.producer.ProducerTable;
 import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.proposal.AppendResult;
@@ -70,7 +70,7 @@ public record PartitionComponents(
 
     List<ReplicaComponent> of(PartitionReplica replica) {
         ReplicaSubjects subjects = new ReplicaSubjects(replica.log());
-        ReplicaStream stream = new ReplicaStream(replica, topics, Mirrors::isReadOnly);
+        ReplicaStream stream = new ReplicaStream(replica, topics, TopicRole.COPY::isOf);
         return List.<ReplicaComponent>of(
                 subjects,
                 stream,

@@ -3,8 +3,8 @@ package io.holdfast.consensus.relay;
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.internal.v1.RelayTerms;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.record.LogRecord;
@@ -88,7 +88,7 @@ public final class RelayRules {
     private static @Nullable Subject uncheckedSubject(MetadataImage image, TopicRow topic, LogRecord record) {
         String name = topic.hasDeletedHome() ? topic.getDeletedHome().getName() : topic.getName();
         Subject subject = RecordSubjects.of(record, name);
-        if (subject == null || name.equals(SubjectHomes.FALLBACK)) {
+        if (subject == null || TopicRole.ofName(name) == TopicRole.FALLBACK) {
             return subject;
         }
         Home home = image.homes().of(subject);

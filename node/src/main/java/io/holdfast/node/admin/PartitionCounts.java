@@ -1,8 +1,9 @@
 package io.holdfast.node.admin;
 
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.GroupHealth;
-import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.v1.DescribeClusterResponse;
 import io.holdfast.v1.PartitionSample;
 import io.holdfast.v1.TopicPartition;
@@ -20,7 +21,7 @@ final class PartitionCounts {
             Collection<TopicRow> topics,
             Map<TopicPartition, GroupHealth> impaired) {
         for (TopicRow topic : topics) {
-            if (!SystemTopics.isSystem(topic.getName())) {
+            if (TopicRole.permits(topic, TopicUse.LIST)) {
                 response.setTopics(response.getTopics() + 1)
                         .setPartitions(response.getPartitions() + topic.getAssignmentsCount());
             }

@@ -7,7 +7,9 @@ import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.metadata.SubjectClaims;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicSplits;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.CreateTopicCommand;
 import io.holdfast.internal.v1.DeleteTopicCommand;
@@ -19,7 +21,6 @@ import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.log.Trims;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
-import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.ApiService;
@@ -217,7 +218,7 @@ public final class TopicOperations {
     private CompletableFuture<ListTopicsResponse> listTopics(RequestContext context, ListTopicsRequest request) {
         List<Topic> topics = state.image().topics().values().stream()
                 .filter(topic -> topic.getName().startsWith(request.getPrefix()))
-                .filter(topic -> !SystemTopics.isSystem(topic.getName()))
+                .filter(topic -> TopicRole.permits(topic, TopicUse.LIST))
                 .filter(topic -> access.maySee(context.principal(), ResourceType.RESOURCE_TYPE_TOPIC, topic.getName()))
                 .map(topic -> described(state.image(), topic).build())
                 .toList();

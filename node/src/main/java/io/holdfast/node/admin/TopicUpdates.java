@@ -6,9 +6,9 @@ import io.holdfast.consensus.memory.StateMemory;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
-import io.holdfast.consensus.metadata.Mirrors;
-import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.consensus.metadata.SubjectClaims;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.MetadataResult;
@@ -104,15 +104,14 @@ final class TopicUpdates {
             throw mismatch(request, topic);
         }
         TopicConfig wanted = wanted(topic, request);
-        if (!wanted.toBuilder()
-                .setReplicas(topic.getReplicas())
-                .build()
-                .equals(TopicOperations.toApi(topic).getConfig())) {
-            Mirrors.checkWritable(topic);
-        }
-        if (request.hasEntry() || !SchemaTopic.isRegistry(topic)) {
-            // The registry's topic joins no project, and a user's topic does not get its mark.
-            SchemaTopic.checkOther(topic.toBuilder().setConfig(wanted).build());
+        if (request.hasEntry()
+                || !wanted.toBuilder()
+                        .setReplicas(topic.getReplicas())
+                        .build()
+                        .equals(TopicOperations.toApi(topic).getConfig())) {
+            TopicRole.check(topic, TopicUse.UPDATE);
+            // A user's topic with the registry's name must not get its mark.
+            TopicRole.check(topic.toBuilder().setConfig(wanted).build(), TopicUse.UPDATE);
         }
         if (wanted.getReplicas() != topic.getReplicas()) {
             TopicPlan.checkReplicas(wanted.getReplicas(), image);

@@ -6,7 +6,9 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.TopicKeys;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicSplits;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.CutEndRequest;
@@ -116,7 +118,7 @@ final class ClusterCut {
 
     /** Whether the cut has a topic even if none of its records waits for a bound queue. */
     private static boolean isKept(MetadataImage image, TopicRow topic) {
-        return !Topics.isSystem(topic.getName())
+        return TopicRole.permits(topic, TopicUse.LIST)
                 || !image.draining().ofTopic(topic.getTopicId()).isEmpty();
     }
 
@@ -210,7 +212,7 @@ final class ClusterCut {
         TopicCut.Builder cut = TopicCut.newBuilder()
                 .setTopic(TopicOperations.toApi(topic))
                 .putAllFormerSubjects(FormerSubjects.of(topic));
-        if (Topics.isDraining(topic.getName())) {
+        if (TopicRole.DELETED.isOf(topic)) {
             cut.setDeleted(true)
                     .getTopicBuilder()
                     .setName(deletedName(topic.getTopicId()))

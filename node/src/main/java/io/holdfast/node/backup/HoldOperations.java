@@ -2,7 +2,7 @@ package io.holdfast.node.backup;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.consensus.metadata.Topics;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.BackupHoldCommand;
 import io.holdfast.internal.v1.MetadataCommand;
@@ -101,7 +101,7 @@ final class HoldOperations implements AutoCloseable {
         TopicRow topic = node.state().image().topicIncludingDeleted(request.getTopicId());
         if (topic == null
                 || Integer.compareUnsigned(request.getPartition(), topic.getAssignmentsCount()) >= 0
-                || (Topics.isSystem(topic.getName()) && !Topics.isDraining(topic.getName()))) {
+                || TopicRole.SHARD.isOf(topic)) {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_TOPIC_NOT_FOUND,
                     "take a new cut: the cluster does not have this partition");

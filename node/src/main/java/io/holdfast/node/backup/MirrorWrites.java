@@ -4,6 +4,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.BackupHolds;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.Mirrors;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.state.QueueCuts;
 import io.holdfast.consensus.raft.GroupId;
@@ -70,7 +71,7 @@ final class MirrorWrites {
 
     private CompletableFuture<Void> fenceAll(TopicRow topic) {
         return EachPartition.run(
-                Stream.of(topic).filter(Mirrors::isReadOnly),
+                Stream.of(topic).filter(TopicRole.COPY::isOf),
                 node.executor(),
                 partition -> fence(
                                 node.ownRequest().withDeadline(PATIENCE),

@@ -3,12 +3,12 @@ package io.holdfast.node.consumer;
 import io.holdfast.consensus.consumer.TopicSource;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicKeys;
-import io.holdfast.consensus.metadata.Topics;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.ParentPartition;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
-import io.holdfast.node.metadata.SystemTopics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,8 +28,8 @@ public final class ImageTopics implements TopicSource {
 
     @Override
     public @Nullable Topic topic(String name) {
-        TopicRow row = SystemTopics.isSystem(name) ? null : state.image().topic(name);
-        return row == null ? null : topic(row);
+        TopicRow row = state.image().topic(name);
+        return row == null || !TopicRole.permits(row, TopicUse.LIST) ? null : topic(row);
     }
 
     @Override
@@ -39,7 +39,7 @@ public final class ImageTopics implements TopicSource {
             if (!row.getName().startsWith(prefix)) {
                 break;
             }
-            if (Topics.isOfClients(row)) {
+            if (TopicRole.permits(row, TopicUse.MATCH)) {
                 topics.add(topic(row));
             }
         }

@@ -2,6 +2,7 @@ package io.holdfast.node.deletion;
 
 import io.holdfast.consensus.metadata.StreamGroups;
 import io.holdfast.consensus.metadata.SubjectHomes;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.v1.SettledRetention;
 import io.holdfast.v1.TopicConfig;
@@ -38,7 +39,7 @@ public enum Holder {
     boolean keepsAgainst(Cause cause, TopicRow topic, boolean isDiskFull) {
         boolean protects = topic.getConfig().getProtectUnsettled();
         // The user has not chosen the limits of that topic.
-        boolean isFallback = topic.getName().equals(SubjectHomes.FALLBACK);
+        boolean isFallback = TopicRole.FALLBACK.isOf(topic);
         return switch (this) {
             case QUEUE_GROUP ->
                 switch (cause) {

@@ -4,8 +4,8 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
 import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.SubjectHomes;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.QueuePolicy;
 import io.holdfast.consensus.raft.GroupId;
@@ -156,7 +156,7 @@ public final class RecordHolders {
             case SESSION -> {
                 SessionNeeds needs = sessions.get();
                 // The sessions of a copy are older than its records, so only its source can tell what they need.
-                boolean isCopy = Mirrors.isReadOnly(topic) && SubjectHomes.storesSubjects(topic);
+                boolean isCopy = TopicRole.COPY.isOf(topic) && SubjectHomes.storesSubjects(topic);
                 yield needs == null || isCopy
                         ? UNKNOWN
                         : needs.firstNeeded(

@@ -5,7 +5,8 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
-import io.holdfast.consensus.metadata.Topics;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.TopicRow;
@@ -76,7 +77,7 @@ public final class Catalog {
     /** The topics that the caller may see, without the cluster's own. */
     public Stream<TopicView> topics(RequestContext context) {
         return state.image().topics().values().stream()
-                .filter(row -> Topics.isOfClients(row) && maySee(context, row.getName()))
+                .filter(row -> TopicRole.permits(row, TopicUse.MATCH) && maySee(context, row.getName()))
                 .map(row -> new TopicView(row, state));
     }
 

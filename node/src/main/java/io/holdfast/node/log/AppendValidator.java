@@ -3,8 +3,8 @@ package io.holdfast.node.log;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.consensus.metadata.Mirrors;
-import io.holdfast.consensus.metadata.SchemaTopic;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend;
@@ -117,7 +117,9 @@ public final class AppendValidator {
         int size = sum(parts, RecordBatch::sizeInBytes);
         CompletableFuture<AppendResult> result;
         try {
-            PartitionReplica replica = leader(group, terms.expectedOffset() != null);
+            // A batch of the registry has an expected offset. What a node sends for clients has none.
+            PartitionReplica replica =
+                    leader(group, terms.expectedOffset() == null ? TopicUse.APPEND : TopicUse.APPEND_OWN);
             List<BatchAppend> appends = appends(parts, sequence, terms);
             if (terms.dueMs() != null
                     && replica.schedule().bytes() >= limits.scheduledBytesMax()
@@ -182,14 +184,14 @@ public final class AppendValidator {
     /** Restores batches that {@link #acceptStored} has validated to a partition that this node leads. Completes with the new end offset. */
     CompletableFuture<Long> restore(
             GroupId group, @Nullable Long skipFrom, long firstOffset, long appendMs, List<Placed> batches) {
-        return leader(group, false)
+        return leader(group, TopicUse.APPEND)
                 .commands()
                 .restore(skipFrom, firstOffset, appendMs, batches, state.image().supports(FeatureLevel.THIRD));
     }
 
     /** @throws Refusal if clients may not delete ranges of the topic's records */
     public static void checkMayPurge(@Nullable TopicRow topic) {
-        Mirrors.checkWritable(topic);
+        TopicRole.check(topic, TopicUse.TRIM);
         if (topic != null && topic.getConfig().getStream().getDenyPurge()) {
             throw Refusal.invalid("keep the records: stream '" + topic.getName() + "' denies purges");
         }
@@ -197,17 +199,13 @@ public final class AppendValidator {
 
     /** The local replica. Fails if it does not lead, the disks have no room, or the topic is read-only. */
     PartitionReplica leader(GroupId group) {
-        PartitionReplica replica = leaderWithSpace(group);
-        Mirrors.checkPromoted(state.image().topicIncludingDeleted(group.topicId()));
-        return replica;
+        return leader(group, TopicUse.APPEND_OWN);
     }
 
-    /** @param mayBeRegistry a batch of the registry comes from a node and has an expected offset. What a node sends for clients has none */
-    private PartitionReplica leader(GroupId group, boolean mayBeRegistry) {
-        if (!mayBeRegistry) {
-            SchemaTopic.checkOther(state.image().topic(group.topicId()));
-        }
-        return leader(group);
+    private PartitionReplica leader(GroupId group, TopicUse use) {
+        PartitionReplica replica = leaderWithSpace(group);
+        TopicRole.check(state.image().topicIncludingDeleted(group.topicId()), use);
+        return replica;
     }
 
     PartitionReplica leaderWithSpace(GroupId group) {
@@ -263,7 +261,8 @@ public final class AppendValidator {
             @Nullable Sequence sequence,
             boolean scheduled) {
         try {
-            PartitionReplica replica = leader(group, sender.isNode()); // checked first, because it costs less
+            // Checked first, because it costs less.
+            PartitionReplica replica = leader(group, sender.isNode() ? TopicUse.APPEND_OWN : TopicUse.APPEND);
             List<RecordBatch> parts = check.accept(image, group, sender, batch, scheduled);
             SubjectRules.check(image, group, parts, check.storedBytesMax(image), delays);
             Sequences.checkNumbers(image, sequence, batch.recordCount());

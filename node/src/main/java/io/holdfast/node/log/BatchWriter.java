@@ -4,6 +4,7 @@ import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicKeys;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.proposal.AppendResult;
@@ -12,7 +13,6 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MissingMajority;
-import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Need;
@@ -135,7 +135,7 @@ public final class BatchWriter {
     static boolean appendsWithoutBlocking(ClusterState state, TopicRow topic, int partition) {
         PartitionReplica replica = replica(state, topic, partition);
         return replica != null
-                && !SystemTopics.isSystem(topic.getName())
+                && !TopicRole.SHARD.isOf(topic)
                 && BatchPublisher.dedupWindowMs(topic.getConfig()) == 0
                 && !topic.getConfig().hasStream()
                 && replica.writes().appendsWithoutBlocking();

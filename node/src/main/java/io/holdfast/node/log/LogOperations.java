@@ -6,7 +6,8 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.component.SkippedOffsets;
 import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.Mirrors;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.raft.GroupId;
@@ -151,7 +152,7 @@ public final class LogOperations {
         if (topic == null || !topic.getConfig().getDeduplicate()) {
             throw Refusal.invalid("set deduplicate for the topic: only then can its records have numbers");
         }
-        Mirrors.checkWritable(topic);
+        TopicRole.check(topic, TopicUse.APPEND);
         return open(name)
                 .thenComposeAsync(
                         opened -> replica.component(ReplicaProducers.class)

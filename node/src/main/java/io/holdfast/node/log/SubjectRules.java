@@ -3,8 +3,9 @@ package io.holdfast.node.log;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.record.HeaderNames;
@@ -67,7 +68,7 @@ final class SubjectRules {
     }
 
     private static boolean appliesTo(TopicRow topic) {
-        return topic.getConfig().getSubjectsCount() > 0 && !topic.getName().equals(SubjectHomes.FALLBACK);
+        return topic.getConfig().getSubjectsCount() > 0 && !TopicRole.permits(topic, TopicUse.STORE_ANY_SUBJECT);
     }
 
     /** The relay would keep such a record, and all later ones, waiting for ever. */

@@ -4,7 +4,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.ClusterNodes;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.QueueGroups;
-import io.holdfast.consensus.metadata.Topics;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.partition.NewRecords;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.ClusterIds;
@@ -487,7 +487,7 @@ public final class ClusterState {
         if (topic != null && topic.getName().equals(name)) {
             return topic;
         }
-        if (topic != null && !Topics.isDraining(topic.getName())) {
+        if (topic != null && !TopicRole.DELETED.isOf(topic)) {
             throw Refusal.invalid("remove the topic id, or correct it: topic " + Long.toUnsignedString(topicId)
                     + " is not '" + name + "'");
         }
@@ -509,7 +509,7 @@ public final class ClusterState {
     /** Whether the topic of a partition was deleted. False if this node has not heard of the topic yet. */
     public boolean isDeleted(GroupId group) {
         TopicRow topic = image.topicIncludingDeleted(group.topicId());
-        return topic == null ? isRemoved(group) : Topics.isDraining(topic.getName());
+        return topic == null ? isRemoved(group) : TopicRole.DELETED.isOf(topic);
     }
 
     /** Like {@link #isDeleted}, but false while the partition stays for its dead letters or for bound queues. */

@@ -17,8 +17,4 @@ public final class SystemTopics {
     public static final String RETAINED = "__holdfast-retained";
 
     private SystemTopics() {}
-
-    public static boolean isSystem(String topic) {
-        return Topics.isSystem(topic);
-    }
 }

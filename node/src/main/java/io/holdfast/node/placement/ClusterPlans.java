@@ -3,11 +3,11 @@ package io.holdfast.node.placement;
 import io.holdfast.consensus.metadata.ClusterNodes;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.v1.NodeState;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,9 +87,9 @@ public final class ClusterPlans {
         return partitions;
     }
 
-    /** The number of replicas that a partition should have. System topics get more as the cluster grows, and keep them. */
+    /** The number of replicas that a partition should have. Shards get more as the cluster grows, and keep them. */
     private static int replicas(MetadataImage image, TopicRow topic, PartitionAssignment assignment) {
-        if (!SystemTopics.isSystem(topic.getName())) {
+        if (!TopicRole.SHARD.isOf(topic)) {
             // Below level 3, founders that leave a group that was never opened do not vote, so only one may leave at a
             // time.
             return image.supports(FeatureLevel.THIRD)

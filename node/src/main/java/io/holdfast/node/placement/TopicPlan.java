@@ -3,7 +3,7 @@ package io.holdfast.node.placement;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.consensus.metadata.SchemaTopic;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicSplits;
 import io.holdfast.internal.v1.AddPartitionsCommand;
 import io.holdfast.internal.v1.CreateTopicCommand;
@@ -54,8 +54,8 @@ public final class TopicPlan {
             int partitions,
             int replicas,
             int partitionsMax) {
-        if (name.equals(SchemaTopic.NAME) && image.topic(name) == null) {
-            throw Refusal.invalid(SchemaTopic.RESERVED);
+        if (image.topic(name) == null) {
+            TopicRole.checkNewName(name);
         }
         return planOwn(image, nodesMeant, state, name, partitions, replicas, partitionsMax);
     }

@@ -4,8 +4,9 @@ import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.QueueGroups;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
@@ -162,7 +163,7 @@ public final class IdleQueueGroups implements AutoCloseable {
                 && !group.getConfig().getPaused()
                 && node.state().leads(replica)
                 && !node.state().isCutOff()
-                && !Mirrors.isReadOnly(image.topic(group.getTopicId()));
+                && TopicRole.permits(image.topic(group.getTopicId()), TopicUse.EXPIRE);
     }
 
     public CompletableFuture<Void> delete(GroupRow group) {

@@ -2,11 +2,11 @@ package io.holdfast.node.request;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.consensus.metadata.Topics;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.metadata.Users;
 import io.holdfast.internal.v1.UserRow;
 import io.holdfast.node.metadata.ClusterState;
-import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Permission;
@@ -133,8 +133,8 @@ public final class AccessControl {
 
     private void require(RequestContext context, Need need) {
         Principal principal = context.principal();
-        if (isSystemTopic(need) && !principal.isNode()) {
-            throw Refusal.invalid("choose another topic: '" + need.name() + "' is a system topic");
+        if (need.type() == ResourceType.RESOURCE_TYPE_TOPIC && !principal.isNode()) {
+            TopicRole.checkClient(need.name(), use(need.action()));
         }
         if (isEnforced && !principal.isNode()) {
             Decision decision = decide(principal, need);
@@ -214,11 +214,15 @@ public final class AccessControl {
                                 || user.getRolesList().contains(Users.ADMINISTRATOR)));
     }
 
-    private static boolean isSystemTopic(Need need) {
-        return need.type() == ResourceType.RESOURCE_TYPE_TOPIC
-                && need.action() != Action.ACTION_DESCRIBE
-                && !(need.action() == Action.ACTION_DELETE && Topics.isDraining(need.name()))
-                && SystemTopics.isSystem(need.name());
+    private static TopicUse use(Action action) {
+        return switch (action) {
+            case ACTION_DESCRIBE -> TopicUse.DESCRIBE;
+            case ACTION_PUBLISH -> TopicUse.APPEND;
+            case ACTION_CONSUME -> TopicUse.READ;
+            case ACTION_CREATE -> TopicUse.CREATE;
+            case ACTION_DELETE -> TopicUse.DELETE;
+            case ACTION_ALTER, ACTION_OPERATE, ACTION_UNSPECIFIED, UNRECOGNIZED -> TopicUse.UPDATE;
+        };
     }
 
     /** The decision according to the permissions, even if they are not enforced. */

@@ -6,8 +6,9 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.Positions;
 import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.Projects;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ConsumerGroupPositions;
@@ -77,7 +78,7 @@ public final class Retention implements AutoCloseable {
         Map<Long, TopicRow> topics = new HashMap<>();
         state.image().topics().values().stream()
                 .filter(topic -> topic.hasConfig() && !topic.getConfig().equals(TopicConfig.getDefaultInstance()))
-                .filter(topic -> !Mirrors.isReadOnly(topic)) // its source decides
+                .filter(topic -> TopicRole.permits(topic, TopicUse.EXPIRE))
                 .forEach(topic -> topics.put(topic.getTopicId(), topic));
         List<Candidate> candidates = new ArrayList<>();
         state.replicas().forEach((group, replica) -> {

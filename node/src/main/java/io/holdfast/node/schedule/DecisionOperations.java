@@ -5,7 +5,8 @@ import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.BackupHolds;
 import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.consensus.metadata.Mirrors;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.schedule.PreparedDecisions;
 import io.holdfast.node.log.AppendValidator;
@@ -101,7 +102,7 @@ final class DecisionOperations {
 
     private PreparedDecisions decisions(GroupId group) {
         MetadataImage image = node.state().image();
-        Mirrors.checkWritable(image.topicIncludingDeleted(group.topicId()));
+        TopicRole.check(image.topicIncludingDeleted(group.topicId()), TopicUse.APPEND);
         if (image.holds().keepSchedules()) {
             throw BackupHolds.refusal();
         }

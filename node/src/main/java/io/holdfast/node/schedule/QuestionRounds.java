@@ -1,7 +1,8 @@
 package io.holdfast.node.schedule;
 
 import com.codahale.metrics.Counter;
-import io.holdfast.consensus.metadata.Mirrors;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.schedule.PreparedQuestions;
 import io.holdfast.consensus.schedule.PreparedQuestions.Question;
@@ -62,7 +63,7 @@ final class QuestionRounds implements AutoCloseable {
             if (replica.schedule().leads() && replica.schedule().prepared() > 0) {
                 TopicRow topic =
                         node.state().image().topic(replica.group().group().topicId());
-                if (topic != null && !Mirrors.isReadOnly(topic)) {
+                if (topic != null && TopicRole.permits(topic, TopicUse.EXPIRE)) {
                     topics.put(replica, topic.getName());
                 }
             }

@@ -2,7 +2,7 @@ package io.holdfast.node.schedule;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.BackupHolds;
-import io.holdfast.consensus.metadata.Mirrors;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.schedule.SchedulePosition;
 import io.holdfast.internal.v1.TopicRow;
@@ -107,7 +107,7 @@ final class ScheduleOperations {
         TopicRow topic = node.state().topic(request.getTopic());
         for (ScheduleId id : ids) {
             group(node.state(), request.getTopic(), id);
-            if (id.position().isPrepared() && !Mirrors.isReadOnly(topic)) {
+            if (id.position().isPrepared() && !TopicRole.COPY.isOf(topic)) {
                 throw Refusal.invalid("roll back record " + id + " with its message id: it is prepared");
             }
         }

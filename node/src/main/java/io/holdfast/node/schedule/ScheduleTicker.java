@@ -1,6 +1,7 @@
 package io.holdfast.node.schedule;
 
-import io.holdfast.consensus.metadata.Mirrors;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.metadata.ClusterState;
@@ -52,7 +53,7 @@ final class ScheduleTicker implements AutoCloseable {
     }
 
     private boolean isReadOnly(GroupId group) {
-        return Mirrors.isReadOnly(state.image().topicIncludingDeleted(group.topicId()));
+        return !TopicRole.permits(state.image().topicIncludingDeleted(group.topicId()), TopicUse.EXPIRE);
     }
 
     private void activateHibernated() {

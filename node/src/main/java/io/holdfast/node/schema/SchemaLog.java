@@ -2,8 +2,9 @@ package io.holdfast.node.schema;
 
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.SchemaTopic;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.request.ApiCalls;
@@ -42,7 +43,7 @@ final class SchemaLog implements SchemaStore.Log {
                 throw SchemaRefusals.notPermitted("move the records of topic '" + SchemaTopic.NAME
                         + "' elsewhere, and delete it: the schema registry needs its name");
             }
-            Mirrors.checkPromoted(row);
+            TopicRole.check(row, TopicUse.APPEND_OWN);
             return MetadataImage.group(row, 0);
         });
     }

@@ -6,6 +6,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.Mirrors;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.stream.ReplicaStream;
@@ -146,7 +148,7 @@ final class StreamOperations {
     }
 
     private static void checkMayDelete(TopicRow topic) {
-        Mirrors.checkWritable(topic);
+        TopicRole.check(topic, TopicUse.TRIM);
         if (topic.getConfig().getStream().getDenyDelete()) {
             throw Refusal.invalid("keep the record: stream '" + topic.getName() + "' denies deletions");
         }
@@ -183,8 +185,7 @@ final class StreamOperations {
         if (request.getMirrorEpoch() == 0) {
             checkMayDelete(topic);
             AppendValidator.checkMayPurge(topic);
-        } else if (!Mirrors.isReadOnly(topic)
-                || topic.getMirror().getEpoch() != request.getMirrorEpoch()
+        } else if (!Mirrors.accepts(topic, request.getMirrorEpoch())
                 || topic.getMirror().getSkip() > 0) {
             throw Mirrors.roleChanged();
         }

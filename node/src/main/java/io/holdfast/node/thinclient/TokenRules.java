@@ -1,7 +1,8 @@
 package io.holdfast.node.thinclient;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.SubjectHomes;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.internal.v1.ProducerToken;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.RecordConversion;
@@ -39,7 +40,9 @@ final class TokenRules {
     /** For a new token. It must permit all that the topic permits, or its client would send a record again without end. */
     static List<String> subjectsOf(TopicRow topic) {
         List<String> listed = topic.getConfig().getSubjectsList();
-        return listed.size() > SUBJECTS_MAX || topic.getName().equals(SubjectHomes.FALLBACK) ? List.of() : listed;
+        return listed.size() > SUBJECTS_MAX || TopicRole.permits(topic, TopicUse.STORE_ANY_SUBJECT)
+                ? List.of()
+                : listed;
     }
 
     boolean permits(LogRecord record) {

@@ -3,6 +3,8 @@ package io.holdfast.node.transaction;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.transaction.coordinator.TransactionErrors;
 import io.holdfast.internal.v1.ActiveTransaction;
@@ -13,7 +15,6 @@ import io.holdfast.internal.v1.Participant;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.TransactionNodeServiceGrpc;
 import io.holdfast.internal.v1.TransactionalIdRow;
-import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
@@ -123,7 +124,7 @@ final class TransactionViews {
         for (Participant participant : active.getParticipantsList()) {
             TopicRow topic = image.topic(participant.getTopicId());
             if (topic != null
-                    && !SystemTopics.isSystem(topic.getName())
+                    && TopicRole.permits(topic, TopicUse.LIST)
                     && maySee(context, ResourceType.RESOURCE_TYPE_TOPIC, topic.getName())) {
                 response.addPartitions(TopicPartition.newBuilder()
                         .setTopic(topic.getName())

@@ -4,8 +4,8 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.dedup.MessageId;
-import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.TopicKeys;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.internal.v1.ConnectionEpoch;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.TopicRow;
@@ -314,7 +314,7 @@ final class TopicWriter {
             } else if (error.getReason() == ErrorReason.ERROR_REASON_TOPIC_FULL
                     && mayBeOfOneRecord(error)
                     && row.getConfig().getStream().getSubjectRecordsMax() == 0
-                    && !SubjectHomes.FALLBACK.equals(row.getName())) {
+                    && !TopicRole.FALLBACK.isOf(row)) {
                 // Otherwise each of them would need a call of its own to be refused.
                 // The fallback topic and streams can be full for single subjects.
                 List<PendingRecord> passedOver = takePassedOver(line, refused.get(0));

@@ -2,7 +2,8 @@ package io.holdfast.node.subject.router;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.NamedProducers;
-import io.holdfast.consensus.metadata.SchemaTopic;
+import io.holdfast.consensus.metadata.TopicRole;
+import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.MessageLimits;
@@ -59,7 +60,7 @@ public final class PartitionPublisher {
             NumberedSender.@Nullable Numbers numbers) {
         sender.checkPublish(topic);
         TopicRow row = router.node.state().topic(topic);
-        SchemaTopic.checkOther(row);
+        TopicRole.check(row, TopicUse.APPEND);
         GroupId group = router.node.state().group(row, partition);
         MessageLimits limits =
                 MessageLimits.of(row.getConfig(), router.node.config().limits());

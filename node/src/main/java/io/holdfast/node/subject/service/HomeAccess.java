@@ -5,6 +5,7 @@ import io.holdfast.consensus.metadata.FormerHomes.FormerHome;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
@@ -133,7 +134,7 @@ public final class HomeAccess {
             return false;
         }
         if (!topic.equals(message.subject().toString())) {
-            if (topic.equals(SubjectHomes.FALLBACK)) {
+            if (TopicRole.ofName(topic) == TopicRole.FALLBACK) {
                 Home listing = node.state().image().homes().of(message.subject());
                 return listing != null && listing.topic().getName().equals(topic);
             }

@@ -5,6 +5,7 @@ import io.holdfast.consensus.metadata.FormerHomes.FormerHome;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.follow.LogFollower;
@@ -147,7 +148,7 @@ public final class HomeOrder {
         TopicRow fallback = image.topic(SubjectHomes.FALLBACK);
         Home named = image.homes().byName(record.subject.toString());
         TopicRow topic = image.topic(topicId);
-        if (topic != null && !topic.getName().equals(SubjectHomes.FALLBACK)) {
+        if (topic != null && !TopicRole.FALLBACK.isOf(topic)) {
             if (fallback != null) {
                 moves.add(new Move(fallback.getTopicId(), topic.getClaimedMs()));
             }
