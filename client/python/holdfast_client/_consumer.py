@@ -72,6 +72,8 @@ class BaseConsumer(Member):
         chosen = self._resolve(partitions)
         with self._monitor:
             self._check_open()
+            if partitions is not None and not chosen:
+                return
             paused = self._paused | (self._membership.partitions if self._is_all_paused else frozenset())
             self._set_paused(False, set() if partitions is None else paused - chosen)
 

@@ -41,6 +41,17 @@ class PartitionsTest(WithTopic):
         consumer.resume([0])
         self.assertEqual(take(consumer, 3), [0, 1, 2])
 
+    def test_keeps_later_partitions_paused_if_it_resumes_none(self):
+        self.produce(range(3))
+        events = []
+        consumer = self.member(self.connect(), events)
+
+        consumer.pause()
+        consumer.resume([])
+
+        until(lambda: self.assertEqual(self.turn(consumer), []) or events)
+        self.assertEqual(self.turn(consumer), [])
+
     def test_names_the_remedy_for_a_slow_handler(self):
         self.produce(range(2))
         consumer = self.member(processing_timeout=1)
