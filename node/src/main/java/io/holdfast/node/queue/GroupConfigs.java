@@ -25,7 +25,7 @@ public final class GroupConfigs {
     static final long LEASE_MS_MIN = 100;
     static final long LEASE_MS_MAX = 12 * 3_600_000L;
     private static final long LEASE_TOTAL_MS_MAX = 30 * 24 * 3_600_000L;
-    private static final long RETRY_DELAY_MS_MAX = 30 * 24 * 3_600_000L;
+    static final long RETRY_DELAY_MS_MAX = 30 * 24 * 3_600_000L;
     /** With the default delays, a record is retried for 8 minutes. */
     private static final int FAILURES_MAX_DEFAULT = 10;
 

@@ -5,12 +5,10 @@ import io.holdfast.node.request.Bounds;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.SettleRequest;
 import io.holdfast.v1.Settlement;
-import java.time.Duration;
 import java.util.List;
 
 /** Checks the outcome and the delay of a settlement. An invalid one fails alone, and its lease continues. */
 final class SettlementRules {
-    private static final long RETRY_DELAY_MS_MAX = Duration.ofDays(30).toMillis();
 
     private SettlementRules() {}
 
@@ -24,7 +22,7 @@ final class SettlementRules {
                     "delay",
                     settlement.getDelay(),
                     extend ? GroupConfigs.LEASE_MS_MIN : 0,
-                    extend ? GroupConfigs.LEASE_MS_MAX : RETRY_DELAY_MS_MAX);
+                    extend ? GroupConfigs.LEASE_MS_MAX : GroupConfigs.RETRY_DELAY_MS_MAX);
         }
     }
 
