@@ -99,16 +99,12 @@ class CatchUpIT extends FreshTopic {
         assertSameEverywhere(ends);
     }
 
-    /** The journal, or Ratis' own files of the topic. */
+    /** The files of the journal. */
     private static Map<Path, byte[]> logFiles(Path raft) throws IOException {
         Map<Path, byte[]> files = new HashMap<>();
-        try (var all = Files.walk(raft)) {
+        try (var all = Files.walk(raft.resolve("journal"))) {
             for (Path file : all.filter(Files::isRegularFile).toList()) {
-                if (file.startsWith(raft.resolve("journal"))
-                        || (file.getFileName().toString().startsWith("log_")
-                                && cluster.isOfTopic(client, file.getParent().getParent(), TOPIC))) {
-                    files.put(file, Files.readAllBytes(file));
-                }
+                files.put(file, Files.readAllBytes(file));
             }
         }
         return files;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The logs of Ratis in the journal: how they get there, and what a start finds. */
@@ -148,12 +149,13 @@ class JournalRaftLogTest {
         one.assertWhole();
     }
 
+    /** A kill before the marker exists, before the first file is deleted, or before the last one is. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldFinishAMoveWhoseFilesRemain(boolean hasMarker) throws Exception {
+    @CsvSource({"false, log_", "true, log_", "true, log_inprogress"})
+    void shouldFinishAMoveWhoseFilesRemain(boolean hasMarker, String remainingNames) throws Exception {
         writeFiles(10);
         Map<Path, byte[]> remaining = new HashMap<>();
-        for (Path file : files(hasMarker ? "log_inprogress" : "log_")) {
+        for (Path file : files(remainingNames)) {
             remaining.put(file, Files.readAllBytes(file));
         }
         one.open(host);
