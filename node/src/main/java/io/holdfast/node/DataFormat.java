@@ -42,10 +42,7 @@ final class DataFormat {
      * @throws ConfigException if the files have another format, or a feature level that this version does not know
      */
     static DataFormat check(Path data) throws IOException {
-        int level;
-        try (Stream<Path> files = Files.list(data)) {
-            level = files.mapToInt(DataFormat::levelOf).max().orElse(0);
-        }
+        int level = levelIn(data);
         if (level > FeatureLevel.KNOWN) {
             throw new ConfigException("install a newer version: the files in " + data + " are at feature level " + level
                     + ", but this version supports only " + FeatureLevel.KNOWN);
@@ -63,6 +60,16 @@ final class DataFormat {
                             + " install that version again, or move the data with 'holdfast backup' (docs/operate/upgrade.md)");
         }
         return create(data, 1);
+    }
+
+    /** 0 if the directory does not exist, or names no level. Changes nothing. */
+    static int levelIn(Path data) throws IOException {
+        if (!Files.isDirectory(data)) {
+            return 0;
+        }
+        try (Stream<Path> files = Files.list(data)) {
+            return files.mapToInt(DataFormat::levelOf).max().orElse(0);
+        }
     }
 
     /** Whether the directory has been used, but names no format at all. */
@@ -112,7 +119,7 @@ final class DataFormat {
     }
 
     /** Whether earlier versions refuse the directory, so that it may have files of this level. */
-    synchronized boolean supports(int wanted) {
+    boolean supports(int wanted) {
         return level >= wanted;
     }
 
@@ -121,7 +128,7 @@ final class DataFormat {
             return;
         }
         Path file = data.resolve(name(level));
-        level = higher; // one attempt for each start
+
         try {
             Files.move(file, data.resolve(name(higher)), StandardCopyOption.ATOMIC_MOVE);
             DurableDirectory.force(data);
@@ -129,5 +136,6 @@ final class DataFormat {
             LOG.warn(
                     "cannot record feature level {} in {}; the next start tries again: {}", higher, data, e.toString());
         }
+        level = higher; // one attempt for each start
     }
 }

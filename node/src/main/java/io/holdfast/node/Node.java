@@ -33,7 +33,10 @@ import org.slf4j.LoggerFactory;
 public final class Node implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    /** Long enough for an election with the default timeouts. */
+    /**
+     * A start waits so long for the current metadata, because a topic may have been deleted and created again while the node was down. It is
+     * enough for an election with the default timeouts.
+     */
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
     private static final long ANNOUNCE_MS = 500;
@@ -111,19 +114,19 @@ public final class Node implements Closeable {
         state.watch(() -> base.format.raiseTo(state.image().clusterNodes().featureLevel()));
         base.encryptWhenPossible(state);
 
-        notReady = "opening the metadata group";
+        notReady = base.format.supports(FeatureLevel.SERVED)
+                ? "opening the metadata group"
+                : "registering with the metadata leader, and waiting for feature level " + FeatureLevel.SERVED;
         NodeGroups groups = new NodeGroups(base, formation, state, steps, onFatal);
 
         notReady = "registering with the metadata leader";
-        new NodeRegistration(
-                        base.identity.self(),
-                        config.initialNodes(),
-                        base.greetings,
-                        base.channels,
-                        groups.metadata,
-                        state)
-                .run(formation.founder() && !groups.hadDamagedMetadata);
-        catchUp(new MetadataLoad(groups.metadataClient, state, base.threads.timer));
+        groups.metadata.register();
+        if (new MetadataLoad(groups.metadata.client, state, base.threads.timer).run(CATCH_UP_TIMEOUT)) {
+            groups.metadata
+                    .migrate(); // a repair can have taken the metadata back to a lower level than the directory has
+        } else {
+            LOG.info("the node starts with the metadata it had, because no majority has confirmed them yet");
+        }
 
         if (base.identity.isRecovering()) { // before the reconciler, which would delete these replicas
             groups.replicas.setAsideUnknown();
@@ -143,7 +146,7 @@ public final class Node implements Closeable {
                 new PeerWatch(
                         base.identity.self(),
                         state,
-                        groups.metadata,
+                        groups.metadata.replica,
                         base.channels,
                         base.threads.blocking,
                         base.threads.timer,
@@ -161,7 +164,7 @@ public final class Node implements Closeable {
                 "health watch",
                 new HealthWatch(
                         state,
-                        groups.metadata,
+                        groups.metadata.replica,
                         base.channels,
                         base.threads.health,
                         why -> setNotReady(base.server, why)));
@@ -176,7 +179,7 @@ public final class Node implements Closeable {
             state.replicas()
                     .values()
                     .forEach(replica -> all.add(new LocalGroup(replica.group(), replica.writes()::hasWaiting)));
-            all.add(new LocalGroup(groups.metadata.group(), () -> false));
+            all.add(new LocalGroup(groups.metadata.replica.group(), () -> false));
             LeadershipTransfer.run(state, all, config.shutdownTimeout());
         };
 
@@ -199,16 +202,6 @@ public final class Node implements Closeable {
     private String whyNotReady() {
         String disk = sickDisk;
         return disk.isEmpty() ? notReady : disk;
-    }
-
-    /**
-     * Waits for the current metadata, because a topic may have been deleted and created again while the node was down. If the metadata
-     * group has no leader, for example because the whole cluster starts, the node starts with the metadata it has.
-     */
-    private static void catchUp(MetadataLoad load) {
-        if (!load.run(CATCH_UP_TIMEOUT)) {
-            LOG.info("the node starts with the metadata it had, because no majority has confirmed them yet");
-        }
     }
 
     private void warnIfOnlyInitialNode(ClusterState state) {

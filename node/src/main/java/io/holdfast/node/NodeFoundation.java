@@ -2,11 +2,13 @@ package io.holdfast.node;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import com.google.common.collect.Maps;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryBudget;
 import io.holdfast.consensus.memory.MemoryKind;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.internal.v1.HelloRequest;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.DirectMemory;
@@ -16,6 +18,7 @@ import io.holdfast.node.gateway.http.HttpServer;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.Greetings;
 import io.holdfast.node.metadata.NodeIdentity;
+import io.holdfast.node.metadata.OlderNodes;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.request.InboundMemory;
 import io.holdfast.node.request.UploadFiles;
@@ -70,6 +73,10 @@ final class NodeFoundation {
         this.config = config;
         protocols.checkPorts(config);
         data = config.dataDirectory().toAbsolutePath();
+        tls = tls(config, steps);
+        if (DataFormat.levelIn(data) < FeatureLevel.SERVED) {
+            checkOtherNodes(); // before a file changes, so that the old version finds them as it has left them
+        }
         DurableDirectory.createPrivate(data);
         steps.started("directory lock", DirectoryLock.take(data));
         format = DataFormat.check(data);
@@ -97,7 +104,6 @@ final class NodeFoundation {
         identity = NodeIdentity.open(tables, configured(config, version));
         DataFolders.checkHaveOwner(data, identity);
         greetings = new Greetings(identity);
-        tls = tls(config, steps);
         nodeOperations = new NodeOperations(
                 identity,
                 greetings,
@@ -136,6 +142,16 @@ final class NodeFoundation {
             server.passHttp1To(http::acceptFromGrpcPort);
         }
         channels = steps.started("channels", new NodeChannels(tls, identity::clusterId));
+    }
+
+    /** See {@link OlderNodes#check}. Needs only the settings and the certificates. */
+    void checkOtherNodes() throws IOException {
+        try (NodeChannels own = new NodeChannels(tls, () -> "")) {
+            OlderNodes.check(
+                    own,
+                    Maps.filterKeys(config.initialNodes(), id -> id != config.nodeId()),
+                    id -> HelloRequest.newBuilder().setToNodeId(id).build());
+        }
     }
 
     private static NodeRow configured(NodeConfig config, String version) {

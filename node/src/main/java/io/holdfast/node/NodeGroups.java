@@ -4,7 +4,6 @@ import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.consumer.ConsumerGroupResources;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.metadata.MetadataImage;
-import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.partition.PartitionComponents;
 import io.holdfast.consensus.partition.PartitionHost;
 import io.holdfast.consensus.partition.PartitionHost.PartitionSettings;
@@ -28,11 +27,7 @@ import io.holdfast.node.health.DiskWatch;
 import io.holdfast.node.metadata.ClusterFormation;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
-import io.holdfast.node.metadata.MetadataFolder;
-import io.holdfast.node.metadata.MetadataFollower;
-import io.holdfast.node.metadata.MetadataOpening;
-import io.holdfast.node.metadata.MetadataRepair;
-import io.holdfast.node.peer.RemoteCheckpoints;
+import io.holdfast.node.metadata.SkippedNodes;
 import io.holdfast.node.placement.EngineMove;
 import io.holdfast.node.placement.EngineMover;
 import io.holdfast.node.placement.HandOvers;
@@ -49,20 +44,17 @@ import io.holdfast.node.replica.RoomRules;
 import io.holdfast.record.WallClock;
 import io.holdfast.storage.journal.JournalHealth;
 import io.holdfast.storage.journal.JournalSettings;
+import io.netty.channel.Channel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /** The Raft groups of a node: its replica of the metadata, and its replicas of partitions. Immutable after the constructor. */
 final class NodeGroups {
 
-    final MetadataReplica metadata;
-    /** Whether the start has found the replica of the metadata damaged. */
-    final boolean hadDamagedMetadata;
-
-    final MetadataClient metadataClient;
+    final NodeMetadata metadata;
     final ParentGates gates;
     final ImagePolicies policies;
     final PartitionHost partitions;
@@ -78,7 +70,10 @@ final class NodeGroups {
     /** Completes when the partitions that were active before the start are open again. */
     final CompletableFuture<Void> opened;
 
-    /** Opens the metadata group, and begins to open partitions. */
+    /**
+     * Opens the metadata group, and begins to open partitions. If the data directory is new or has a lower feature level than a node serves, it
+     * first waits for the cluster, because partitions write files that older versions would misread.
+     */
     NodeGroups(
             NodeFoundation base,
             ClusterFormation.Outcome formation,
@@ -89,7 +84,7 @@ final class NodeGroups {
         NodeConfig config = base.config;
         NodeThreads threads = base.threads;
         NodeRow self = base.identity.self();
-        IntFunction<String> addresses = node -> nodeAddress(base, state, node);
+
         PayloadReaders payloadReaders =
                 steps.started("payload readers", new PayloadReaders(config.payloadReaderThreads()));
         TransportTls raftTls = base.tls == null ? null : base.tls.forRaft();
@@ -111,26 +106,23 @@ final class NodeGroups {
                         JournalSettings.ofSize(config.journalBytes(), config.journalRetention()),
                         events::onJournalFailure));
         steps.started("raft", raft);
-        raft.onSocket(base.server.sockets()::add);
-        raft.refuse(base.identity::isRemoved);
+        SkippedNodes skipped = new SkippedNodes(state, base.greetings);
+        Consumer<Channel> onSocket = socket -> {
+            base.server.sockets().add(socket);
+            skipped.guard(socket);
+        };
+        Predicate<String> isRefused = peer -> base.identity.isRemoved(peer) || skipped.has(peer);
+        raft.onSocket(onSocket);
+        raft.refuse(isRefused);
+        sharedEngine = steps.started(
+                "shared engine",
+                new SharedEngine(base, state, raft, raftTls, onSocket, isRefused, events::onJournalFailure));
+        NodeMetadata migrated =
+                base.format.supports(FeatureLevel.SERVED) ? null : migrate(base, formation, state, steps);
         // Before the metadata group, whose elections would fill the log if a damaged journal ends the start.
-        sharedEngine =
-                steps.started("shared engine", new SharedEngine(base, state, raft, raftTls, events::onJournalFailure));
         GroupHosts hosts =
                 new GroupHosts(raft, sharedEngine, state.formedWith(), hasChangedEngine, base.identity.replicas());
-
-        RemoteCheckpoints checkpoints = new RemoteCheckpoints(base.channels, addresses);
-        MetadataOpening opening =
-                new MetadataOpening(raft, new MetadataFolder(metadataFolder(base.data)), base.identity, formation);
-        metadata = opening.open(
-                base.tables,
-                checkpoints,
-                events,
-                threads.blocking,
-                threads.cluster,
-                image -> threads.timer.execute(() -> state.publish(image)));
-        hadDamagedMetadata = metadata.isDamaged();
-        base.nodeOperations.joined(formation.formation(), metadata, state);
+        metadata = migrated != null ? migrated : new NodeMetadata(base, formation, state, raft, events, steps);
 
         gates = new ParentGates(state);
         policies = new ImagePolicies(state, gates);
@@ -138,7 +130,7 @@ final class NodeGroups {
                 base.data.resolve(DataFolders.PARTITIONS),
                 base.tables,
                 payloadReaders,
-                checkpoints,
+                metadata.checkpoints,
                 events,
                 threads.receivers,
                 state::apiAddress,
@@ -162,21 +154,10 @@ final class NodeGroups {
         events.deliverTo(hibernation);
         replicas = hibernation.replicas();
         steps.started("replicas", replicas::stop);
-        MetadataFollower follower = new MetadataFollower(
-                metadata,
-                config.initialNodes().keySet(),
-                base.greetings,
-                addresses,
-                base.channels,
-                threads.cluster,
-                threads.timer);
-        MetadataRepair repair =
-                new MetadataRepair(metadata, opening, follower, state.damaged(), base.data, threads.reconciler);
-        steps.started("metadata repair", repair).start(config.formAfter());
-        metadataClient = new MetadataClient(metadata, follower, state, base.channels, threads.timer);
+        MetadataClient metadataClient = metadata.client;
         reconciler = new ReplicaReconciler(
                 hibernation,
-                metadata,
+                metadata.replica,
                 metadataClient,
                 self,
                 state,
@@ -188,7 +169,7 @@ final class NodeGroups {
         engineMove = new EngineMove(
                 new EngineMover(
                         state,
-                        metadata.group()::isReadyLeader,
+                        metadata.replica.group()::isReadyLeader,
                         (command, patience) -> metadataClient
                                 .submit(command, patience)
                                 .thenCompose(reply -> metadataClient.applied(reply.getIndex(), patience)),
@@ -202,12 +183,26 @@ final class NodeGroups {
         steps.started("memory checks", new MemoryChecks(state, base.memory.state(), threads.memory));
         hibernation.restore();
         steps.started(
-                "known commits", new KnownCommits(base.data.resolve("commits"), state, metadata, replicas.witnesses()));
-        raft.start();
+                "known commits",
+                new KnownCommits(base.data.resolve("commits"), state, metadata.replica, replicas.witnesses()));
+        if (migrated == null) {
+            raft.start();
+            metadata.follow(steps);
+        }
         base.nodeOperations.serve(hibernation, engineMove.handOvers());
         opened = hibernation.openAgain(threads.starters);
-        follower.start();
-        steps.started("metadata follower", follower);
+    }
+
+    private NodeMetadata migrate(
+            NodeFoundation base, ClusterFormation.Outcome formation, ClusterState state, Steps steps)
+            throws IOException, InterruptedException {
+        base.checkOtherNodes(); // they may have started meanwhile
+        NodeMetadata early = new NodeMetadata(base, formation, state, raft, events, steps);
+        raft.start();
+        early.follow(steps);
+        early.register();
+        early.migrate();
+        return early;
     }
 
     /** Call it before the node touches its files. The metadata group needs Ratis with either engine. */
@@ -221,7 +216,8 @@ final class NodeGroups {
 
     /** What the watch of the disks needs besides the replicas. */
     DiskWatch.Groups forDiskWatch() {
-        return new DiskWatch.Groups(metadata.group(), raft::checkFlushes, raft::setGraceMs, events::onStandAside);
+        return new DiskWatch.Groups(
+                metadata.replica.group(), raft::checkFlushes, raft::setGraceMs, events::onStandAside);
     }
 
     /** The journals of both engines. */
@@ -244,17 +240,8 @@ final class NodeGroups {
         RaftFolder.verify(metadataFolder(data), checkpointIndex);
     }
 
-    private static Path metadataFolder(Path data) {
+    static Path metadataFolder(Path data) {
         return RaftFolder.of(data.resolve(DataFolders.RAFT), GroupId.METADATA);
-    }
-
-    /** The address from the metadata. Before the node has metadata, the one from which that node has called, or the configured one. */
-    private static String nodeAddress(NodeFoundation base, ClusterState state, int node) {
-        String known = state.nodeAddress(node);
-        if (known.isEmpty()) {
-            known = base.greetings.addressOf(node);
-        }
-        return known.isEmpty() ? base.config.initialNodes().getOrDefault(node, "") : known;
     }
 
     private static PartitionComponents components(NodeFoundation base, ClusterState state, ImagePolicies policies) {

@@ -67,7 +67,7 @@ final class NodeServices {
         NodeConfig config = base.config;
         NodeThreads threads = base.threads;
         NodeSecurity security =
-                steps.started("security", new NodeSecurity(config, state, base.tls, groups.metadataClient, threads));
+                steps.started("security", new NodeSecurity(config, state, base.tls, groups.metadata.client, threads));
         security.protect(base.server);
         GatewayOperations operations = new GatewayOperations(security.guard());
         NodeMetrics metrics = new NodeMetrics(base.registry);
@@ -75,13 +75,13 @@ final class NodeServices {
         NodeContext node = new NodeContext(
                 config,
                 state,
-                groups.metadataClient,
+                groups.metadata.client,
                 security.access(),
                 new Headers(state),
                 new Forwarder(state, base.channels, Timer.of(threads.timer, threads.requests), metrics),
                 metrics,
                 security.guard()
-                        .around(new MetadataRefresh(state, groups.metadataClient, threads.requests)
+                        .around(new MetadataRefresh(state, groups.metadata.client, threads.requests)
                                 .around(operations.remembering(base.server))),
                 threads.requests,
                 threads.streamReads,
@@ -100,7 +100,7 @@ final class NodeServices {
                 new AdminServices(
                         node,
                         log,
-                        groups.metadata,
+                        groups.metadata.replica,
                         base.channels,
                         base.disk,
                         new OwnedSchemas(node, operations::call)::delete));
@@ -118,13 +118,13 @@ final class NodeServices {
                 base.channels,
                 threads.movers);
         RecoverySteps recovery =
-                new RecoverySteps(groups.recoveries, base.identity, state, groups.metadataClient, threads.deleters);
+                new RecoverySteps(groups.recoveries, base.identity, state, groups.metadata.client, threads.deleters);
         steps.started(
                 "recovery",
                 new RepeatedTask(
                         recovery::tick, recovery::isNeeded, RecoverySteps.TICK_MS, threads.movers, threads.timer));
         LosslessRecoveries lossless = new LosslessRecoveries(
-                state, () -> groups.metadata.group().isReadyLeader(), groups.metadataClient, base.channels);
+                state, () -> groups.metadata.replica.group().isReadyLeader(), groups.metadata.client, base.channels);
         steps.started(
                 "lossless recoveries",
                 new RepeatedTask(lossless::tick, LosslessRecoveries.TICK_MS, threads.deleters, threads.timer));

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,8 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
     private final NodeFoundation base;
     private final ClusterState state;
     private final @Nullable TransportTls tls;
+    private final Consumer<Channel> onSocket;
+    private final Predicate<String> isRefused;
     private final Consumer<Throwable> onJournalFailure;
     private final JournalFolders folders;
     /** Connections of other nodes. They are closed with the host, so that these nodes connect to the next one. */
@@ -45,7 +48,11 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
             ClusterState state,
             RatisHost raft,
             @Nullable TransportTls tls,
+            Consumer<Channel> onSocket,
+            Predicate<String> isRefused,
             Consumer<Throwable> onJournalFailure) {
+        this.onSocket = onSocket;
+        this.isRefused = isRefused;
         this.base = base;
         this.state = state;
         this.tls = tls;
@@ -68,14 +75,14 @@ final class SharedEngine implements GroupHosts.OnDemand, Closeable {
                 base.memory,
                 Timing.of(config.raft().electionTimeoutMin(), config.raft().electionTimeoutMax()),
                 (channel, address, port) -> {
-                    base.server.sockets().add(channel);
+                    onSocket.accept(channel);
                     if (tls != null) {
                         tls.onOpened(channel, InetSocketAddress.createUnresolved(address, port));
                     }
                 },
                 onJournalFailure::accept);
         SharedHosts host = new SharedHosts(setup, folders, new LoopAssignment(config.partitionLoops()));
-        host.refuse(base.identity::isRemoved);
+        host.refuse(isRefused);
         running = host;
         passMetadata();
         return host;

@@ -36,6 +36,9 @@ public final class FeatureLevel {
     /** The level of all fields that are marked {@code feature_level = 5}, and of the behaviour that depends on them. */
     public static final int FIFTH = 5;
 
+    /** The lowest level at which a node opens partitions and serves clients. Only code that applies commands or reads files knows lower ones. */
+    public static final int SERVED = FOURTH;
+
     /** The level that transactions need. */
     public static final int TRANSACTIONS = SECOND;
 

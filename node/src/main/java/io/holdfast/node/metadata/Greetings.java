@@ -67,10 +67,17 @@ public final class Greetings {
         return Map.copyOf(callers);
     }
 
+    /** The highest level that a node supports, if it has called this one; otherwise 0. */
+    int featureLevelOf(int nodeId) {
+        return lastOf(nodeId).getFeatureLevel();
+    }
+
     /** The address of a node that has called this one; empty if it has not. */
     public String addressOf(int nodeId) {
-        return callers.getOrDefault(nodeId, HelloRequest.getDefaultInstance())
-                .getNode()
-                .getNodeAddress();
+        return lastOf(nodeId).getNodeAddress();
+    }
+
+    private NodeRow lastOf(int nodeId) {
+        return callers.getOrDefault(nodeId, HelloRequest.getDefaultInstance()).getNode();
     }
 }

@@ -75,6 +75,7 @@ public final class NodeRegistration {
             }
             if (System.nanoTime() - remindAt > 0) {
                 remindAt += REMIND_NANOS;
+                accepted = false; // a migration may have replaced the row
                 LOG.warn(
                         "waiting to register in cluster {}, which needs a majority of the nodes that vote on its"
                                 + " metadata{}",

@@ -1,0 +1,82 @@
+package io.holdfast.node.metadata;
+
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.internal.v1.FollowMetadataRequest;
+import io.holdfast.internal.v1.HelloRequest;
+import io.holdfast.internal.v1.HelloResponse;
+import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.node.config.ConfigException;
+import io.holdfast.node.peer.NodeChannels;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+
+/** Finds running nodes of older versions that serve clients below {@link FeatureLevel#SERVED}. This version cannot run beside them. */
+public final class OlderNodes {
+    /** Includes the first connection of a process that has just started. */
+    private static final long CALL_MS = 5_000;
+
+    /** Before every entry, so the answer has the whole metadata instead of commands. */
+    private static final long NO_INDEX = -1;
+
+    private OlderNodes() {}
+
+    /**
+     * Asks all these nodes at once, and blocks until each has answered or failed.
+     *
+     * @param addresses by node id
+     * @return the nodes that have answered
+     * @throws ConfigException if one of them is such a node
+     */
+    public static Set<Integer> check(
+            NodeChannels channels, Map<Integer, String> addresses, IntFunction<HelloRequest> greetings) {
+        Map<Integer, CompletableFuture<HelloResponse>> calls = new HashMap<>();
+        addresses.forEach((id, address) -> {
+            channels.retryNow(address);
+            calls.put(id, channels.ask(address, CALL_MS, stub -> stub.hello(greetings.apply(id))));
+        });
+        Set<Integer> answered = new HashSet<>();
+        calls.forEach((id, call) -> {
+            NodeRow node = call.exceptionally(failure -> HelloResponse.getDefaultInstance())
+                    .join()
+                    .getNode();
+            if (node.getNodeId() == id) {
+                check(channels, addresses.getOrDefault(id, ""), node);
+                answered.add(id);
+            }
+        });
+        return answered;
+    }
+
+    private static void check(NodeChannels channels, String address, NodeRow node) {
+        String runs = ": node " + node.getNodeId() + " runs version " + node.getVersion();
+        if (node.getFeatureLevel() < FeatureLevel.SERVED) {
+            throw refusal("upgrade all nodes to version 0.3, and run 'holdfast cluster upgrade'", runs);
+        }
+        int level = node.getFeatureLevel() == FeatureLevel.SERVED ? levelOfCluster(channels, address) : 0;
+        if (level > 0 && level < FeatureLevel.SERVED) {
+            throw refusal(
+                    "start this node with version 0.3, and run 'holdfast cluster upgrade'",
+                    runs + " at feature level " + level);
+        }
+    }
+
+    /** 0 if the node does not know it. */
+    private static int levelOfCluster(NodeChannels channels, String address) {
+        FollowMetadataRequest all =
+                FollowMetadataRequest.newBuilder().setAppliedIndex(NO_INDEX).build();
+        return channels.ask(address, CALL_MS, stub -> stub.followMetadata(all))
+                .thenApply(answer -> answer.getImage().getNodes().getFeatureLevel())
+                .exceptionally(failure -> 0)
+                .join();
+    }
+
+    private static ConfigException refusal(String step, String why) {
+        return new ConfigException("first " + step + why + ", and this version joins running nodes only from feature"
+                + " level " + FeatureLevel.SERVED + " on. Or stop all nodes, and start them with this version"
+                + " (docs/operate/upgrade.md)");
+    }
+}
