@@ -19,8 +19,6 @@ abstract class AmqpCluster extends HealthyCluster {
                 Stream.concat(Stream.of(RunningCluster.AMQP), Stream.of(settings))
                         .toList());
         client = cluster.connect();
-        RunningCluster.await(
-                "feature level 2", PATIENCE, () -> client.cluster().describe().featureLevel() >= 2);
     }
 
     @AfterEach

@@ -47,8 +47,6 @@ class AmqpDeadLettersIT extends AmqpCluster {
     @BeforeAll
     static void start() throws IOException {
         shareWith();
-        RunningCluster.await(
-                "feature level 3", PATIENCE, () -> client.cluster().describe().featureLevel() >= 3);
     }
 
     private static String declare(Channel channel, String queue, Map<String, Object> arguments) throws IOException {

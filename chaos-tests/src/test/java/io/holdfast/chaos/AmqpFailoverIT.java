@@ -30,7 +30,6 @@ class AmqpFailoverIT extends CrashingCluster {
     @BeforeAll
     static void start() throws IOException {
         share(List.of(RunningCluster.AMQP.replace("=", ": ")));
-        await("feature level 2", PATIENCE, () -> client.cluster().describe().featureLevel() >= 2);
     }
 
     @AfterEach

@@ -2,7 +2,6 @@ package io.holdfast.chaos;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,12 +56,6 @@ class AmqpScriptsIT {
             }
         }
         try (EmbeddedCluster cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.AMQP))) {
-            try (HoldfastClient client = cluster.connect()) {
-                RunningCluster.await(
-                        "feature level 2",
-                        RunningCluster.PATIENCE,
-                        () -> client.cluster().describe().featureLevel() >= 2);
-            }
             run(program, cluster.amqpAddress(1), cluster.amqpAddress(2));
             cluster.passed();
         }

@@ -40,10 +40,6 @@ class CompressedMessagesIT {
         String large = "x".repeat(3 << 20); // its frame is too small to wait for memory
         try (EmbeddedCluster cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.OPENWIRE));
                 HoldfastClient client = cluster.connect()) {
-            RunningCluster.await(
-                    "feature level 3",
-                    RunningCluster.PATIENCE,
-                    () -> client.cluster().describe().featureLevel() >= 3);
             Session session = connect(cluster.openWireAddress(1));
             var queue = session.createQueue("large");
             JmsServers.send(session, queue, large);

@@ -118,10 +118,6 @@ class HiddenDamageIT {
 
     @Test
     void shouldFindTheRecordsOfAStreamAroundDamage() throws IOException {
-        RunningCluster.await(
-                "feature level 3",
-                RunningCluster.PATIENCE,
-                () -> client.cluster().describe().featureLevel() >= 3);
         CreateTopicRequest.Builder create = CreateTopicRequest.newBuilder().setName("stream");
         create.getConfigBuilder().setReplicas(3).setStream(StreamConfig.getDefaultInstance());
         TopicServiceGrpc.newBlockingStub(cluster.channel(1)).createTopic(create.build());

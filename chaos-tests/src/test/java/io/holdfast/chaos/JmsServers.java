@@ -141,10 +141,6 @@ abstract class JmsServers {
                         RunningCluster.NSQ,
                         "temporary.queue-memory=" + (TEMPORARY_QUEUE_BYTES >> 20) + "MiB"));
         client = cluster.connect();
-        RunningCluster.await(
-                "feature level 3",
-                RunningCluster.PATIENCE,
-                () -> client.cluster().describe().featureLevel() >= 3);
     }
 
     /** By default, persistent messages and others can overtake each other in ActiveMQ. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.Position;
 import io.holdfast.client.SeekTarget;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -36,10 +35,6 @@ class KafkaFailoverIT extends KafkaCluster {
     static void start() throws IOException {
         shareForKafka(3, List.of());
         admin = Admin.create(settings(Map.of("default.api.timeout.ms", (int) TestCluster.PATIENCE.toMillis())));
-        TestCluster.await(
-                "the level that stores generations",
-                TestCluster.PATIENCE,
-                () -> client.cluster().describe().featureLevel() >= FeatureLevel.FIFTH);
     }
 
     @AfterAll

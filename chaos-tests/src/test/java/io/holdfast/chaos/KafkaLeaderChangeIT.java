@@ -22,10 +22,6 @@ class KafkaLeaderChangeIT extends KafkaCluster {
     /** An idle share consumer does not name its partitions in requests. Without an error, it looks for new leaders after five minutes. */
     @Test
     void shouldSendAnIdleShareConsumerToTheNewLeader() throws Exception {
-        TestCluster.await(
-                "topics to get leader epochs",
-                TestCluster.PATIENCE,
-                () -> client.cluster().describe().featureLevel() >= 2);
         client.topics().create("jobs", 1, 1);
         try (KafkaShareConsumer<String, String> consumer = shareConsumer("workers", "implicit");
                 KafkaConsumer<String, String> ordinary = consumer(Map.of("auto.offset.reset", "earliest"))) {

@@ -54,10 +54,6 @@ class MirrorRecoveryIT {
         EmbeddedCluster nodes = EmbeddedCluster.start(3, List.of());
         try (MirrorSite standby = new MirrorSite(nodes);
                 MirrorSite main = new MirrorSite(EmbeddedCluster.start(1, List.of()))) {
-            await(
-                    "feature level 4",
-                    PATIENCE,
-                    () -> standby.client().cluster().describe().featureLevel() >= 4);
             create(main);
             try (var mirror = standby.mirror(main, "*")) {
                 work(main, "a", "b", "c");

@@ -27,7 +27,6 @@ import java.util.stream.Stream;
 record MirrorSite(RunningCluster cluster, HoldfastClient client) implements AutoCloseable {
     MirrorSite(RunningCluster cluster) {
         this(cluster, cluster.connect());
-        await("feature level 3", PATIENCE, () -> client.cluster().describe().featureLevel() >= 3);
     }
 
     String address() {

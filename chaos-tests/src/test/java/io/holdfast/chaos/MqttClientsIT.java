@@ -2,7 +2,6 @@ package io.holdfast.chaos;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,12 +31,6 @@ class MqttClientsIT {
     @BeforeAll
     static void start() throws IOException {
         cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.MQTT));
-        try (HoldfastClient client = cluster.connect()) {
-            RunningCluster.await(
-                    "feature level 2",
-                    RunningCluster.PATIENCE,
-                    () -> client.cluster().describe().featureLevel() >= 2);
-        }
     }
 
     @AfterAll

@@ -44,12 +44,6 @@ class MqttPacketsIT {
     @BeforeAll
     static void start() throws IOException {
         cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.MQTT));
-        try (HoldfastClient client = cluster.connect()) {
-            RunningCluster.await(
-                    "feature level 2",
-                    PATIENCE,
-                    () -> client.cluster().describe().featureLevel() >= 2);
-        }
     }
 
     @AfterEach

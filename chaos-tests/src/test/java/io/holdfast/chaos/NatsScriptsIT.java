@@ -2,7 +2,6 @@ package io.holdfast.chaos;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,12 +61,6 @@ class NatsScriptsIT {
             run(program, stopping.address(), single.address(), stopping::close);
         }
         try (EmbeddedCluster cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.NATS))) {
-            try (HoldfastClient client = cluster.connect()) {
-                RunningCluster.await(
-                        "feature level 3",
-                        RunningCluster.PATIENCE,
-                        () -> client.cluster().describe().featureLevel() >= 3);
-            }
             run(program, cluster.natsAddress(3), cluster.natsAddress(1), () -> cluster.stop(3));
             cluster.passed();
         }

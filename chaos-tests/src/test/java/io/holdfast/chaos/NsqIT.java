@@ -51,7 +51,6 @@ class NsqIT {
     static void start() throws IOException {
         cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.NSQ, RunningCluster.NSQ_HTTP));
         client = cluster.connect();
-        await("feature level 3", PATIENCE, () -> client.cluster().describe().featureLevel() >= 3);
     }
 
     @AfterEach

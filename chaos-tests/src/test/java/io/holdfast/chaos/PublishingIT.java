@@ -65,8 +65,6 @@ class PublishingIT {
                         "limits.node-in-flight=2MiB",
                         "limits.scheduled-size=1MiB"));
         client = cluster.connect();
-        RunningCluster.await(
-                "feature level 2", PATIENCE, () -> client.cluster().describe().featureLevel() >= 2);
     }
 
     @AfterEach

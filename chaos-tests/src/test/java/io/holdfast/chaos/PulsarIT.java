@@ -1,7 +1,6 @@
 package io.holdfast.chaos;
 
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
-import static io.holdfast.chaos.RunningCluster.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.HOURS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -56,7 +55,6 @@ class PulsarIT {
     static void start() throws Exception {
         cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.PULSAR, RunningCluster.KAFKA));
         client = cluster.connect();
-        await("feature level 4", PATIENCE, () -> client.cluster().describe().featureLevel() >= 4);
         pulsar = PulsarClient.builder().serviceUrl(url(1)).build();
     }
 

@@ -70,7 +70,6 @@ class PulsarSubscriptionsIT {
     static void start() throws Exception {
         cluster = EmbeddedCluster.startWith(1, List.of(RunningCluster.PULSAR));
         client = cluster.connect();
-        await("feature level 5", PATIENCE, () -> client.cluster().describe().featureLevel() >= 5);
         pulsar = connect();
     }
 

@@ -62,7 +62,6 @@ class PulsarTopicsIT {
     static void start() throws Exception {
         cluster = EmbeddedCluster.startWith(1, List.of(RunningCluster.PULSAR, RunningCluster.PULSAR_HTTP));
         client = cluster.connect();
-        await("feature level 4", PATIENCE, () -> client.cluster().describe().featureLevel() >= 4);
         pulsar = PulsarClient.builder()
                 .serviceUrl("pulsar://" + cluster.pulsarAddress(1))
                 .build();

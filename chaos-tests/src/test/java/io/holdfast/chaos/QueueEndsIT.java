@@ -24,10 +24,6 @@ class QueueEndsIT extends AmqpCluster {
     @BeforeAll
     static void start() throws IOException {
         shareWith();
-        RunningCluster.await(
-                "feature level 3",
-                RunningCluster.PATIENCE,
-                () -> client.cluster().describe().featureLevel() >= 3);
     }
 
     @ParameterizedTest

@@ -48,7 +48,6 @@ class QueueExpiryIT {
     static void start() throws IOException {
         cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.AMQP, "partitions.hibernate-after=2s"));
         client = cluster.connect();
-        await("feature level 3", PATIENCE, () -> client.cluster().describe().featureLevel() >= 3);
     }
 
     @AfterEach

@@ -77,7 +77,6 @@ class RocketMqIT {
     static void start() throws Exception {
         cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.ROCKETMQ, RunningCluster.KAFKA));
         client = cluster.connect();
-        await("feature level 5", PATIENCE, () -> client.cluster().describe().featureLevel() >= 5);
         producer = started(new DefaultMQProducer("producers"));
     }
 
@@ -428,10 +427,6 @@ class RocketMqIT {
         try (EmbeddedCluster three = EmbeddedCluster.startWith(3, List.of(RunningCluster.ROCKETMQ))) {
             try (RocketMqSocket socket = socket(three, 1);
                     HoldfastClient admin = three.connect()) {
-                await(
-                        "feature level 4",
-                        PATIENCE,
-                        () -> admin.cluster().describe().featureLevel() >= 4);
                 socket.publish("locked", 0, "a");
                 socket.ask(Request.pull("locked", "g", 0, 0, Duration.ZERO)
                                 .with("sysFlag", 1)

@@ -48,10 +48,6 @@ class SharingContractIT extends HealthyCluster {
                         RunningCluster.MQTT,
                         RunningCluster.NATS));
         client = cluster.connect();
-        RunningCluster.await(
-                "feature level 4",
-                RunningCluster.PATIENCE,
-                () -> client.cluster().describe().featureLevel() >= 4);
         publisher = CLIENTS.connect(cluster.amqpAddress(1)).createChannel();
         publisher.confirmSelect();
     }

@@ -42,8 +42,6 @@ class SkippedOffsetsIT extends AmqpCluster {
     @BeforeAll
     static void start() throws IOException {
         shareWith(RunningCluster.MQTT, RunningCluster.KAFKA);
-        RunningCluster.await(
-                "feature level 3", PATIENCE, () -> client.cluster().describe().featureLevel() >= 3);
     }
 
     private static void skip(String topic) {

@@ -48,8 +48,6 @@ class StompIT {
     static void start() throws IOException {
         cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.STOMP, RunningCluster.NATS, RunningCluster.AMQP));
         client = cluster.connect();
-        RunningCluster.await(
-                "feature level 2", PATIENCE, () -> client.cluster().describe().featureLevel() >= 2);
     }
 
     @AfterEach

@@ -1,7 +1,6 @@
 package io.holdfast.chaos;
 
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
-import static io.holdfast.chaos.RunningCluster.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
 class TenantJetStreamIT extends TenantConnections {
     @BeforeAll
     static void grant() throws IOException {
-        await("feature level 3", PATIENCE, () -> client.cluster().describe().featureLevel() >= 3);
         for (String command :
                 DocumentedSection.of("protocols/jetstream.md", "Permissions").commands()) {
             List.of(SHOP, BANK).forEach(tenant -> administer(command.replace(SHOP, tenant)));

@@ -8,20 +8,15 @@ import com.google.common.collect.Comparators;
 import io.holdfast.client.Binding;
 import io.holdfast.client.ClientSettings;
 import io.holdfast.client.Engine;
-import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Message;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
-import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.SessionStatus;
 import io.holdfast.client.Transaction;
-import io.holdfast.client.WriteOutcome;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.Node;
-import io.netty.handler.codec.mqtt.MqttConnAckMessage;
-import io.netty.handler.codec.mqtt.MqttProperties;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -32,7 +27,6 @@ import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -97,14 +91,15 @@ class FixturesTest {
             StoredState state = new StoredState(level, client, host + ":9092");
             state.assertRecordsAndGroups(age());
             state.assertLeasesAndUsers();
-            assertThat(client.cluster().describe().featureLevel()).isEqualTo(level);
+            int served = Math.max(level, FeatureLevel.SERVED);
+            assertThat(client.cluster().describe().featureLevel()).isEqualTo(served);
             if (engine.equals("ratis") && end.equals("stopped")) {
                 assertThat(new String(
                                         CommandRun.of("doctor", "-a", node.address())
                                                 .out(),
                                         UTF_8)
                                 .contains(
-                                        "the feature level can be raised from " + level + " to " + FeatureLevel.KNOWN))
+                                        "the feature level can be raised from " + served + " to " + FeatureLevel.KNOWN))
                         .isEqualTo(level < FeatureLevel.KNOWN);
             }
             assertThat(producer.send(ProducerRecord.of("orders", null, new byte[1]))
@@ -161,15 +156,11 @@ class FixturesTest {
     }
 
     @Test
-    void shouldKeepTheRulesOfAnOlderQuorumQueueAndRaiseItsMessageSizeWithTheLevel() throws Exception {
+    void shouldKeepTheRulesOfAnOlderQuorumQueueAndRaiseItsMessageSize() throws Exception {
         try (Node node = OneNode.start(unzip(2, "shared-large"), host, "partitions.engine=shared");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
             StoredQuorumQueue queue = new StoredQuorumQueue(client);
             queue.declare();
-            assertThatThrownBy(queue::publish).hasMessageContaining("limits.record-size");
-
-            CommandRun.output("cluster", "upgrade", "-a", node.address());
-
             queue.write();
             queue.assertMessageArrives();
             assertThat(queue.config().unlimitedFailures()).isTrue();
@@ -345,16 +336,11 @@ class FixturesTest {
 
     @ParameterizedTest
     @MethodSource("laterLevels")
-    void shouldRestoreDeclarationsOnlyAfterAnUpgrade(int level) throws Exception {
+    void shouldRestoreDeclarationsIntoAMigratedCluster(int level) throws Exception {
         Path backup = unzip(level, "declared-backup");
 
         try (Node node = OneNode.start(unzip(1, "shared-stopped"), host, "partitions.engine=shared");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
-            assertThatThrownBy(() -> client.exchanges().declare(QueueDeclaration.of("early")))
-                    .hasMessageContainingAll("needs feature level 2", "run holdfast cluster upgrade");
-            assertThat(client.exchanges().namespaces()).isEmpty();
-            assertThatThrownBy(() -> client.snapshots().create("early", "orders", "mail"))
-                    .hasMessageContaining("a snapshot needs feature level 2");
             CommandRun.output("cluster", "upgrade", "-a", node.address());
 
             CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
@@ -381,7 +367,7 @@ class FixturesTest {
 
     @ParameterizedTest
     @MethodSource("laterLevels")
-    void shouldServePubSubAndRestoreSubscriptionsOnlyAfterAnUpgrade(int level) throws Exception {
+    void shouldRestoreSubscriptionsIntoAMigratedCluster(int level) throws Exception {
         Path backup = unzip(level, "subscriptions-backup");
 
         try (Node node = OneNode.start(
@@ -391,8 +377,6 @@ class FixturesTest {
                         "push.allowed-hosts=" + StoredGroupSettings.PUSH_HOST);
                 HoldfastClient client = HoldfastClient.connect(node.address());
                 StoredProjects projects = new StoredProjects(node.address())) {
-            assertThatThrownBy(projects::writeFirst)
-                    .hasMessageContainingAll("FAILED_PRECONDITION", "run holdfast cluster upgrade");
             CommandRun.output("cluster", "upgrade", "-a", node.address());
 
             CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
@@ -422,21 +406,11 @@ class FixturesTest {
 
     @ParameterizedTest
     @MethodSource("laterLevels")
-    void shouldServeMqttAndRestoreSessionsOnlyAfterAnUpgrade(int level) throws Exception {
+    void shouldRestoreSessionsIntoAMigratedCluster(int level) throws Exception {
         Path backup = unzip(level, "sessions-backup");
 
         try (Node node = OneNode.start(unzip(1, "shared-stopped"), host, MqttWire.SETTING, "partitions.engine=shared");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
-            assertThatThrownBy(() -> client.backups().restoreRetained(List.of()))
-                    .hasMessageContainingAll("needs feature level 2", "run holdfast cluster upgrade");
-            assertThat(client.retained().list(">", "", 0).messages()).isEmpty();
-            try (MqttWire early = new MqttWire(host)) {
-                MqttConnAckMessage refusal = (MqttConnAckMessage)
-                        early.ask(StoredSessions.connect("early").build());
-                assertThat(refusal.variableHeader().properties().getProperty(MqttProperties.REASON_STRING))
-                        .asString()
-                        .contains("needs feature level 2", "run holdfast cluster upgrade");
-            }
             CommandRun.output("cluster", "upgrade", "-a", node.address());
 
             CommandRun.output("backup", "verify", backup.toString());
@@ -447,19 +421,6 @@ class FixturesTest {
             new StoredFormerHomes(level, client, host).assertKept();
             new StoredDeniedSubscription(level, client, host).assertContinues();
         }
-    }
-
-    @Test
-    void shouldKeepLargeEntriesWholeUntilTheClusterIsUpgraded() throws Exception {
-        Path data = unzip(1, "shared-stopped");
-
-        try (Node node = OneNode.start(data, host, "partitions.engine=shared");
-                HoldfastClient client = HoldfastClient.connect(node.address())) {
-            StoredLargeEntries.write(client);
-        }
-
-        assertThat(StoredLargeEntries.isInJournal(data, StoredLargeEntries.LARGE))
-                .isTrue();
     }
 
     /** The cluster was formed with Ratis, and has moved to the shared engine. */
@@ -487,15 +448,13 @@ class FixturesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ratis", "shared"})
-    void shouldMoveTheFilesOfLevel1AfterAnUpgrade(String engine) throws Exception {
+    void shouldMoveTheFilesOfLevel1(String engine) throws Exception {
         Path data = unzip(1, engine + "-killed");
         Engine other = engine.equals("ratis") ? Engine.SHARED : Engine.RATIS;
 
         try (Node node = OneNode.start(data, host, KAFKA, "partitions.engine=" + engine);
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
             StoredState state = new StoredState(1, client, host + ":9092");
-            assertThatThrownBy(() -> state.moveTo(other)).hasMessageContaining("needs feature level 2");
-            CommandRun.output("cluster", "upgrade", "-a", node.address());
 
             state.moveTo(other);
 
@@ -523,22 +482,19 @@ class FixturesTest {
     }
 
     @Test
-    void shouldGiveTheSessionsOfLevel2AFallbackTopicAfterAnUpgrade() throws Exception {
-        try (Node node = OneNode.start(unzip(2, "ratis-sessions"), host, "partitions.engine=ratis");
-                HoldfastClient client = HoldfastClient.connect(node.address())) {
-            BooleanSupplier exists = () -> client.backups().topics().stream()
-                    .anyMatch(topic -> topic.name().equals("holdfast-mqtt"));
-            if (exists.getAsBoolean()) {
+    void shouldGiveTheSessionsOfLevel2AFallbackTopic() throws Exception {
+        Path data = unzip(2, "ratis-sessions");
+        for (int start = 0; start < 2; start++) { // the fixture has the topic at first
+            try (Node node = OneNode.start(data, host, "partitions.engine=ratis");
+                    HoldfastClient client = HoldfastClient.connect(node.address())) {
+                while (client.backups().topics().stream()
+                        .noneMatch(topic -> topic.name().equals("holdfast-mqtt"))) {
+                    Thread.sleep(20);
+                }
+                client.subjects().publish(Message.of("no.home", "kept")).join();
+                assertThat(StoredState.values(client, "holdfast-mqtt")).contains("kept");
                 client.topics().delete("holdfast-mqtt");
             }
-
-            CommandRun.output("cluster", "upgrade", "-a", node.address());
-            while (!exists.getAsBoolean()) {
-                Thread.sleep(20);
-            }
-            client.subjects().publish(Message.of("no.home", "kept")).join();
-
-            assertThat(StoredState.values(client, "holdfast-mqtt")).contains("kept");
         }
     }
 
@@ -715,20 +671,12 @@ class FixturesTest {
     }
 
     @Test
-    void shouldRefuseTransactionsUntilTheClusterIsUpgraded() throws Exception {
+    void shouldServeTransactionsOnFilesOfLevel1AndCloseThemToTheirRelease() throws Exception {
         Path data = unzip(1, "shared-stopped");
 
         try (Node node = OneNode.start(data, host, "partitions.engine=shared");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
-            assertThatThrownBy(() -> client.newTransactionalProducer("shop"))
-                    .hasMessageContainingAll("a transaction needs feature level 2", "run holdfast cluster upgrade")
-                    .isInstanceOfSatisfying(HoldfastException.class, refusal -> {
-                        assertThat(refusal.reason()).isEqualTo(ErrorReason.INVALID_REQUEST);
-                        assertThat(refusal.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
-                    });
-            assertThat(data.resolve("format-2")).exists();
-
-            CommandRun.output("cluster", "upgrade", "-a", node.address());
+            assertThat(data.resolve("format-2")).doesNotExist(); // the first release opens a directory with this file
 
             client.topics().create("receipts", 1, 1);
             try (Producer shop = client.newTransactionalProducer("shop");
@@ -738,9 +686,6 @@ class FixturesTest {
             }
             StoredTransactions.awaitNoneActive(client);
             assertThat(StoredState.values(client, "receipts")).containsExactly("first");
-            while (Files.exists(data.resolve("format-2"))) { // the first release opens a directory with this file
-                Thread.sleep(20);
-            }
         }
     }
 

@@ -65,7 +65,6 @@ class PromotedStateTest {
             String host = OneNode.newHost();
             Node node = OneNode.start(data, host, MqttWire.SETTING);
             HoldfastClient client = HoldfastClient.connect(node.address());
-            await(() -> client.cluster().describe().featureLevel() >= 4);
             return new Site(host, node, client);
         }
 

@@ -42,7 +42,6 @@ import io.holdfast.node.security.UserOperations;
 import io.holdfast.node.stream.StreamServices;
 import io.holdfast.node.subject.live.LiveBus;
 import io.holdfast.node.subject.live.LiveLinks;
-import io.holdfast.node.subject.router.RelayWait;
 import io.holdfast.node.subject.router.Router;
 import io.holdfast.node.subject.service.SubjectServices;
 import io.holdfast.node.thinclient.RecordServices;
@@ -93,7 +92,7 @@ final class NodeServices {
         log = new LogServices(node, transactions, base.disk::isNearlyFull);
         LiveBus bus = new LiveBus(config.live(), base.memory, base.registry);
         router = steps.started("router", new Router(node, bus, security.guard().rates(), log));
-        node.metadata().setPrecondition(new RelayWait(node, router));
+
         steps.started("drains of the relay", new RelayDrains(node));
         steps.started(
                 "admin",

@@ -54,7 +54,7 @@ final class RelayPart implements Part {
             admin.declare(QueueDeclaration.of(LARGE));
             createHome(step);
         }
-        switch (Math.max(step.below(24), drains(step) ? 0 : 1)) {
+        switch (step.below(24)) {
             case 0 -> {
                 step.say("delete", home);
                 step.client().topics().delete(home);
@@ -79,11 +79,6 @@ final class RelayPart implements Part {
         }
     }
 
-    /** Below feature level 4, waiting records block a deletion, and an unbind gives them up. */
-    private static boolean drains(Step step) {
-        return step.client().cluster().describe().featureLevel() >= 4;
-    }
-
     private void createHome(Step step) {
         home = Site.PRIVATE + "home-" + deleted.size();
         TopicConfig.Builder config = TopicConfig.builder();
@@ -105,7 +100,7 @@ final class RelayPart implements Part {
         step.client().topics().update(home, config -> config.subjects(subject));
         for (String queue : List.of(SMALL, LARGE)) {
             step.client().exchanges().bind(Binding.toQueue("amq.topic", queue, subject));
-            if (!former.isEmpty() && step.oneIn(2) && drains(step)) {
+            if (!former.isEmpty() && step.oneIn(2)) {
                 step.say("unbind", queue, "from", former);
                 step.client().exchanges().unbind(Binding.toQueue("amq.topic", queue, former));
             }

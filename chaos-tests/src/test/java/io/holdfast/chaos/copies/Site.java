@@ -1,7 +1,6 @@
 package io.holdfast.chaos.copies;
 
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
-import static io.holdfast.chaos.RunningCluster.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -48,7 +47,6 @@ final class Site implements AutoCloseable {
                 List.of(RunningCluster.MQTT, RunningCluster.KAFKA, RunningCluster.ROCKETMQ, RunningCluster.PULSAR));
         client = HoldfastClient.connect(
                 ClientSettings.builder(address()).requestTimeout(PATIENCE).build());
-        await("feature level 3", PATIENCE, () -> client.cluster().describe().featureLevel() >= 3);
     }
 
     EmbeddedCluster cluster() {

@@ -42,7 +42,6 @@ final class FastClient {
                 TopicConfig.newBuilder().addSubjects(clients.topic).setMaxMessageBytes(17 << 20);
         isStream = protocol == ServedProtocol.JETSTREAM;
         if (isStream) {
-            await("feature level 3", PATIENCE, () -> admin.cluster().describe().featureLevel() >= 3);
             config.setStream(StreamConfig.getDefaultInstance());
         }
         TopicServiceGrpc.newBlockingStub(api)

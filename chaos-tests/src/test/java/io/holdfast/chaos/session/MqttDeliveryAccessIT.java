@@ -34,10 +34,6 @@ class MqttDeliveryAccessIT {
     static void start() throws IOException {
         cluster = EmbeddedCluster.startSecured(1, List.of(RunningCluster.MQTT, "limits.subscriptions=1000"));
         client = cluster.connect();
-        RunningCluster.await(
-                "feature level 2",
-                RunningCluster.PATIENCE,
-                () -> client.cluster().describe().featureLevel() >= 2);
         client.security().createUser("publisher", PASSWORD, List.of("administrator"));
         publisher = connect("publisher");
     }

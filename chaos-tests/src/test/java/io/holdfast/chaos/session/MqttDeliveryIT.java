@@ -42,10 +42,6 @@ class MqttDeliveryIT {
     static void start() throws IOException {
         cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.MQTT));
         client = cluster.connect();
-        RunningCluster.await(
-                "feature level 3",
-                RunningCluster.PATIENCE,
-                () -> client.cluster().describe().featureLevel() >= 3);
     }
 
     @AfterAll

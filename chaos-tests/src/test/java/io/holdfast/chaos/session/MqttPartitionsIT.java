@@ -30,10 +30,6 @@ class MqttPartitionsIT {
     static void start() throws IOException {
         cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.MQTT, "sessions.message-partitions=3"));
         client = cluster.connect();
-        RunningCluster.await(
-                "feature level 3",
-                RunningCluster.PATIENCE,
-                () -> client.cluster().describe().featureLevel() >= 3);
     }
 
     @AfterAll

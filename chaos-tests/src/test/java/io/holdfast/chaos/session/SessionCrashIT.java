@@ -24,10 +24,6 @@ class SessionCrashIT {
         List<String> yaml = List.of(RunningCluster.MQTT.replace("=", ": "));
         try (EmbeddedCluster cluster = EmbeddedCluster.start(3, yaml);
                 HoldfastClient client = cluster.connect()) {
-            RunningCluster.await(
-                    "feature level 2",
-                    RunningCluster.PATIENCE,
-                    () -> client.cluster().describe().featureLevel() >= 2);
             Home data = Home.create(cluster, client, "data", TopicConfig.builder());
             Home wills = Home.create(cluster, client, "wills", TopicConfig.builder());
             List<Device> devices = new ArrayList<>();

@@ -38,7 +38,6 @@ class SessionRetentionIT {
         cluster = EmbeddedCluster.startWith(
                 3, List.of(RunningCluster.MQTT, "storage.compaction-lag=1s", "sessions.backlog-size=4MiB"));
         client = cluster.connect();
-        await("feature level 3", () -> client.cluster().describe().featureLevel() >= 3);
         sender = connect(3, "sender", 0);
         sender.publish(1, PICTURE);
         client.topics().update(FALLBACK, config -> config.retainBytes(RETAIN_BYTES));

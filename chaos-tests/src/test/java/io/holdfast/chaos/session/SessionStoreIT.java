@@ -43,10 +43,6 @@ class SessionStoreIT {
     static void start() throws IOException {
         cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.MQTT));
         client = cluster.connect();
-        RunningCluster.await(
-                "feature level 2",
-                RunningCluster.PATIENCE,
-                () -> client.cluster().describe().featureLevel() >= 2);
         home("known");
     }
 

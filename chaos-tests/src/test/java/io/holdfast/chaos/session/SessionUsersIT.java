@@ -21,10 +21,6 @@ class SessionUsersIT {
     void shouldKeepASessionFromOtherUsers() throws IOException {
         try (EmbeddedCluster cluster = EmbeddedCluster.startSecured(1, List.of(RunningCluster.MQTT));
                 HoldfastClient admin = cluster.connect()) {
-            RunningCluster.await(
-                    "feature level 2",
-                    RunningCluster.PATIENCE,
-                    () -> admin.cluster().describe().featureLevel() >= 2);
             admin.security().createUser("ann", PASSWORD, List.of("administrator"));
             admin.security().createUser("bob", PASSWORD, List.of());
 

@@ -87,7 +87,6 @@ class DurableDestinationsIT {
                         RunningCluster.AMQP,
                         "temporary.queue-memory=512KiB"));
         client = cluster.connect();
-        await("feature level 4", PATIENCE, () -> client.cluster().describe().featureLevel() >= 4);
     }
 
     @BeforeEach
@@ -249,7 +248,6 @@ class DurableDestinationsIT {
         try (EmbeddedCluster legacy =
                         EmbeddedCluster.startWith(1, List.of(RunningCluster.AMQP, "legacy.cut-delays=true"));
                 HoldfastClient own = legacy.connect()) {
-            await("feature level 4", PATIENCE, () -> own.cluster().describe().featureLevel() >= 4);
             own.topics()
                     .create(
                             "home",

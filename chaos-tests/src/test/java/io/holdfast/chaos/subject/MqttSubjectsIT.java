@@ -55,7 +55,6 @@ class MqttSubjectsIT {
                 3,
                 List.of(RunningCluster.MQTT, RunningCluster.NATS, RunningCluster.AMQP, "limits.retained-size=256KiB"));
         client = HoldfastClient.connect(cluster.address(1));
-        await("feature level 2", PATIENCE, () -> client.cluster().describe().featureLevel() >= 2);
     }
 
     @AfterAll

@@ -1,14 +1,11 @@
 package io.holdfast.chaos.subject;
 
-import static io.holdfast.chaos.RunningCluster.PATIENCE;
-import static io.holdfast.chaos.RunningCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.chaos.EmbeddedCluster;
-import io.holdfast.client.HoldfastClient;
 import io.holdfast.v1.DeleteRetainedRequest;
 import io.holdfast.v1.ListRetainedRequest;
 import io.holdfast.v1.ListRetainedResponse;
@@ -35,14 +32,8 @@ class RetainedIT {
     @BeforeAll
     static void start() throws IOException {
         cluster = EmbeddedCluster.startWith(3, List.of("limits.retained-size=3MiB"));
-        awaitFeatureLevel(cluster);
-        assertThat(list(1, "")).isEmpty();
-    }
 
-    private static void awaitFeatureLevel(EmbeddedCluster of) {
-        try (HoldfastClient client = of.connect()) {
-            await("feature level 2", PATIENCE, () -> client.cluster().describe().featureLevel() >= 2);
-        }
+        assertThat(list(1, "")).isEmpty();
     }
 
     @AfterAll
@@ -103,7 +94,7 @@ class RetainedIT {
     @Test
     void shouldRetainNothingNewOnAFullDisk() throws IOException {
         try (EmbeddedCluster full = EmbeddedCluster.startWith(1, List.of("storage.disk-free-min=1000TiB"))) {
-            awaitFeatureLevel(full);
+
             RestoreRetainedRequest request = RestoreRetainedRequest.newBuilder()
                     .addMessages(message("a", "x"))
                     .build();

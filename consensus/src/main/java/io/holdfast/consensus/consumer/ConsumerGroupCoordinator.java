@@ -83,7 +83,7 @@ public final class ConsumerGroupCoordinator {
      * Answers when the member's partitions have changed since the version it has seen, or when its wait time is over.
      *
      * @param topicsMustExist whether to refuse names of topics that do not exist. Otherwise they are assigned once they do
-     * @param takesAtOnce whether the member takes a partition without waiting for its parent or its staged offsets. Needs feature level 2
+     * @param takesAtOnce whether the member takes a partition without waiting for its parent or its staged offsets
      */
     public CompletableFuture<HeartbeatResponse> heartbeat(
             HeartbeatRequest request,

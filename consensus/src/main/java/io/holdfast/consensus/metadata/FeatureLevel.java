@@ -18,7 +18,7 @@ import java.util.Map;
  *
  * <p>An older replica ignores a field that it does not know, and its state would differ. So each stored field that is newer than level 1
  * names its level with the option {@code feature_level}. Metadata commands are checked by {@link #requireFieldsOf}. Other writers ask {@link
- * MetadataImage#supports} first. What a command does when it is applied at a lower level never changes.
+ * MetadataImage#supports} first if the level is above {@link #SERVED}. What a command does when it is applied at a lower level never changes.
  */
 public final class FeatureLevel {
     /** The highest level that this version supports. */
@@ -39,9 +39,6 @@ public final class FeatureLevel {
     /** The lowest level at which a node opens partitions and serves clients. Only code that applies commands or reads files knows lower ones. */
     public static final int SERVED = FOURTH;
 
-    /** The level that transactions need. */
-    public static final int TRANSACTIONS = SECOND;
-
     private FeatureLevel() {}
 
     /**
@@ -50,7 +47,7 @@ public final class FeatureLevel {
      * @param feature as the user knows it, for the message
      */
     public static void require(MetadataImage image, int level, String feature) {
-        if (!image.supports(level)) {
+        if (level > SERVED && !image.supports(level)) { // after a start, the image can be older than the migration
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_INVALID_REQUEST,
                     "install the new version on all nodes, then run holdfast cluster upgrade: " + feature

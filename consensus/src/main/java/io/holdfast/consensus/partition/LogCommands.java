@@ -91,15 +91,11 @@ public final class LogCommands {
      * @return the new end offset of the log
      */
     public CompletableFuture<Long> restore(
-            @Nullable Long skipFrom,
-            long firstOffset,
-            long appendMs,
-            List<RestoredBatches.Placed> batches,
-            boolean isThirdLevel) {
+            @Nullable Long skipFrom, long firstOffset, long appendMs, List<RestoredBatches.Placed> batches) {
         return replica.activate()
                 .thenCompose(ok -> replica.writes()
                         .propose(RestoredBatches.entry(
-                                replica.writes().encoder(), skipFrom, firstOffset, appendMs, batches, isThirdLevel)))
+                                replica.writes().encoder(), skipFrom, firstOffset, appendMs, batches)))
                 .thenApply(RestoredBatches::end);
     }
 

@@ -48,16 +48,15 @@ public final class ReplicaCompaction implements ReplicaComponent {
     /**
      * Removes superseded records on all replicas.
      *
-     * @param limitsPasses whether to limit the number of passes that the replicas remember. Needs feature level 2
+     *
      * @throws IOException if the pass did not finish; records that it removed stay removed, and the next pass continues
      */
-    public void run(CompactionPass.Scope scope, CompactionPass pass, boolean limitsPasses)
-            throws IOException, InterruptedException {
-        pass.run(scope, command -> write(limitsPasses ? Compactions.limitingPasses(command) : command));
+    public void run(CompactionPass.Scope scope, CompactionPass pass) throws IOException, InterruptedException {
+        pass.run(scope, command -> write(Compactions.limitingPasses(command)));
     }
 
     /**
-     * Removes records on all replicas, whatever their keys. Needs feature level 2.
+     * Removes records on all replicas, whatever their keys.
      *
      * @param ranges in ascending order; at least one
      * @param isCompactedByKey if not, the log counts as compacted up to the last range, so that replicas rewrite a segment for few records too

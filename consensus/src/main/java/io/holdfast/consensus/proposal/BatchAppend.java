@@ -56,7 +56,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         private @Nullable Long keysVersion;
         private @Nullable Redriven redriven;
         private @Nullable TransactionStamp transaction;
-        private boolean defersEffects;
+
         private long user;
         private boolean isAdmitted;
         private boolean hasSmallWindow;
@@ -80,7 +80,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             copy.keysVersion = keysVersion;
             copy.redriven = redriven;
             copy.transaction = transaction;
-            copy.defersEffects = defersEffects;
+
             copy.user = user;
             copy.isAdmitted = isAdmitted;
             copy.hasSmallWindow = hasSmallWindow;
@@ -154,16 +154,9 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             return with(copy -> copy.redriven = letter);
         }
 
-        /**
-         * Makes the records part of this transaction. The append fails if it has ended. Null for other records.
-         *
-         * @param defers whether message ids and the rules of a stream wait for the commit, which needs feature level 4
-         */
-        public Terms withTransaction(@Nullable TransactionStamp stamp, boolean defers) {
-            return with(copy -> {
-                copy.transaction = stamp;
-                copy.defersEffects = defers;
-            });
+        /** Makes the records part of this transaction. The append fails if it has ended. Null for other records. */
+        public Terms withTransaction(@Nullable TransactionStamp stamp) {
+            return with(copy -> copy.transaction = stamp);
         }
 
         /** Stands for the sender, who alone can continue its producer. 0 if it is not known, or if others may continue the producer. */
@@ -343,7 +336,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             header.setMessageIds(terms.ids.toHeader());
         }
         if (terms.transaction != null) {
-            header.setTransaction(terms.transaction).setDefersEffects(terms.defersEffects);
+            header.setTransaction(terms.transaction).setDefersEffects(true);
         }
         if (terms.indexedMs != null) {
             header.setIndexedTimestampMs(terms.indexedMs);

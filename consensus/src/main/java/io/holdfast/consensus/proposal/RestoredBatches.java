@@ -27,17 +27,12 @@ public final class RestoredBatches {
 
     /** @param skipFrom if the log ends at this offset, it skips to {@code firstOffset}; null if no gap is allowed */
     public static NewEntry entry(
-            EntryEncoder encoder,
-            @Nullable Long skipFrom,
-            long firstOffset,
-            long appendMs,
-            List<Placed> batches,
-            boolean isThirdLevel) {
+            EntryEncoder encoder, @Nullable Long skipFrom, long firstOffset, long appendMs, List<Placed> batches) {
         AppendCommand.Builder append = AppendCommand.newBuilder().setBeginOffset(firstOffset);
         if (skipFrom != null) {
-            append.setSkipFrom(skipFrom).setStoresGap(isThirdLevel);
+            append.setSkipFrom(skipFrom).setStoresGap(true);
         }
-        ByteBuffer payload = addBatches(append, firstOffset, appendMs, batches, isThirdLevel);
+        ByteBuffer payload = addBatches(append, firstOffset, appendMs, batches);
         // The entry has the time of the original append, because an entry can only advance a partition's clock.
         return encoder.encode(PartitionCommand.newBuilder().setNowMs(appendMs), append, payload);
     }
@@ -45,20 +40,20 @@ public final class RestoredBatches {
     /** The entry for the batches of a mirror. Live subscribers get those from this append time on. */
     public static NewEntry entry(EntryEncoder encoder, MirrorCopy copy, List<Placed> batches, long liveFromMs) {
         AppendCommand.Builder append = AppendCommand.newBuilder().setMirror(copy);
-        ByteBuffer payload = addBatches(append, copy.getFromOffset(), 0, batches, true);
+        ByteBuffer payload = addBatches(append, copy.getFromOffset(), 0, batches);
         append.getBatchesBuilderList().forEach(batch -> batch.setSkipLive(batch.getAppendMs() < liveFromMs));
         return encoder.encode(PartitionCommand.newBuilder(), append, payload);
     }
 
     /** Returns their bytes. */
     private static ByteBuffer addBatches(
-            AppendCommand.Builder append, long firstOffset, long appendMs, List<Placed> batches, boolean isThirdLevel) {
+            AppendCommand.Builder append, long firstOffset, long appendMs, List<Placed> batches) {
         ByteBuffer payload = ByteBuffer.allocate(
                 batches.stream().mapToInt(one -> one.bytes.remaining()).sum());
         long offset = firstOffset;
         for (Placed one : batches) {
             RecordBatch batch = new RecordBatch(one.bytes);
-            Terms terms = isThirdLevel ? Terms.NONE.withTimestampOf(batch) : Terms.NONE;
+            Terms terms = Terms.NONE.withTimestampOf(batch);
             append.addBatches(new BatchAppend(one.bytes, null, terms.withExpectedOffset(offset))
                     .header().toBuilder()
                             .setRecordCount(batch.offsetCount())

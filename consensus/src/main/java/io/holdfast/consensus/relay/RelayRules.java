@@ -1,7 +1,6 @@
 package io.holdfast.consensus.relay;
 
 import io.holdfast.consensus.ProducerIdSpace;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.consensus.metadata.TopicRole;
@@ -65,11 +64,8 @@ public final class RelayRules {
         return topic.getConfig().getSubjectsCount() > 0;
     }
 
-    private static @Nullable RelayTerms now(MetadataImage image, RelayTerms.Builder terms) {
-        if (image.supports(FeatureLevel.FOURTH)) {
-            return terms.setRoutesVersion(image.routesVersion()).build();
-        }
-        return image.supports(FeatureLevel.THIRD) ? RelayTerms.getDefaultInstance() : null;
+    private static RelayTerms now(MetadataImage image, RelayTerms.Builder terms) {
+        return terms.setRoutesVersion(image.routesVersion()).build();
     }
 
     /** The subject with which a waiting record is routed; null to leave it out. The permission to write to a topic opens no other subjects. */

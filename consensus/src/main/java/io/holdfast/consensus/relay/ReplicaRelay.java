@@ -5,7 +5,6 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.Replica;
 import io.holdfast.consensus.component.ReplicaComponent;
 import io.holdfast.consensus.component.ReplicaLeadership;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.RelayedTopics;
 import io.holdfast.internal.v1.RelayCut;
@@ -140,15 +139,13 @@ public final class ReplicaRelay extends ReplicaLeadership implements ReplicaComp
         }
     }
 
-    /** The state of the records before an offset, for {@link #restore(RelayCut)}. Empty if none waits, and below feature level 4. */
+    /** The state of the records before an offset, for {@link #restore(RelayCut)}. Empty if none waits. */
     public RelayCut cut(long end) {
         MetadataImage image = metadata.get(); // first: a route is forgotten only after its records
-        return image.supports(FeatureLevel.FOURTH)
-                ? RelayCuts.take(replica().ask(RelayTable.TYPE, RelayTable::toRow), image, end)
-                : RelayCut.getDefaultInstance();
+        return RelayCuts.take(replica().ask(RelayTable.TYPE, RelayTable::toRow), image, end);
     }
 
-    /** Adds the records of a cut. The replica must be open, and the cluster at feature level 4. */
+    /** Adds the records of a cut. The replica must be open. */
     public CompletableFuture<Empty> restore(RelayCut cut) {
         return propose(RelayCuts.commands(cut, metadata.get()));
     }

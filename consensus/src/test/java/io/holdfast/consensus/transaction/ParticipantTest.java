@@ -167,7 +167,7 @@ class ParticipantTest {
                 .append(new BatchAppend(
                         batch.build(),
                         stamp == null ? null : new Sequence(stamp.getProducerId(), 0, sequence),
-                        Terms.NONE.withTransaction(stamp, true)));
+                        Terms.NONE.withTransaction(stamp)));
     }
 
     private CompletableFuture<Void> end(TransactionStamp stamp, boolean commit) {

@@ -51,12 +51,6 @@ final class EngineFindings {
         return effects;
     }
 
-    static EngineFinding featureLevel(int level, int needed) {
-        return finding(
-                "changing the engine needs feature level " + needed + ", but the cluster is at level " + level,
-                "install the new version on all nodes, then run holdfast cluster upgrade");
-    }
-
     /** Why a move should not start. Replicas that move are no obstacle, because they arrive by themselves. */
     static List<EngineFinding> obstacles(EngineProgress progress, List<EngineLoad> nodes) {
         List<EngineFinding> obstacles = new ArrayList<>();

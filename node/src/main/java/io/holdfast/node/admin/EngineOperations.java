@@ -1,7 +1,6 @@
 package io.holdfast.node.admin;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.PartitionEngine;
@@ -99,7 +98,6 @@ final class EngineOperations {
                     if (request.getPlanOnly() || plan.getBefore() == request.getEngine()) {
                         return client.applied(image.version(), context.left()).thenApply(ok -> plan);
                     }
-                    FeatureLevel.require(image, FeatureLevel.SECOND, "changing the engine");
                     if (plan.getObstaclesCount() > 0 && !request.getForce()) {
                         EngineFinding first = plan.getObstacles(0);
                         throw Refusal.invalid(first.getAdvice() + ". The move has not started, because "
@@ -117,10 +115,6 @@ final class EngineOperations {
                 .setBefore(toApi(before))
                 .setPartitions(progress.remaining().size());
         if (before != target) {
-            if (!image.supports(FeatureLevel.SECOND)) {
-                plan.addObstacles(
-                        EngineFindings.featureLevel(image.clusterNodes().featureLevel(), FeatureLevel.SECOND));
-            }
             plan.addAllObstacles(EngineFindings.obstacles(progress, nodes))
                     .addAllEffects(EngineFindings.effects(target, nodes));
         }

@@ -2,11 +2,9 @@ package io.holdfast.node.admin;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.StateKind;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.metadata.Mirrors;
-import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.internal.v1.CreateTopicCommand;
 import io.holdfast.internal.v1.FollowSourceCommand;
 import io.holdfast.internal.v1.MetadataCommand;
@@ -20,7 +18,6 @@ import io.holdfast.node.request.Bounds;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.ProjectEntries;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.record.BackupSources;
 import io.holdfast.record.Truncation;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.FollowSourceRequest;
@@ -59,9 +56,6 @@ public final class MirrorTopics {
                     "delete queue groups of the source: their names exceed " + QUEUE_GROUP_BYTES_MAX + " bytes");
         }
         MetadataImage image = node.state().image();
-        if (BackupSources.isBackup(request.getSource())) {
-            FeatureLevel.require(image, FeatureLevel.FOURTH, "a restore");
-        }
         TopicRow present = request.getEpoch() == 0 ? null : image.topic(request.getTopic());
         FollowSourceCommand.Builder follow = FollowSourceCommand.newBuilder()
                 .setEpoch(request.getEpoch())
@@ -76,9 +70,6 @@ public final class MirrorTopics {
         TopicDefinition definition = request.getDefinition();
         TopicConfig config = definition.getConfig();
         Limits limits = node.config().limits();
-        if (SchemaTopic.isRegistry(request.getTopic(), config.getKafkaSettingsMap())) {
-            FeatureLevel.require(image, FeatureLevel.FOURTH, "the schema registry");
-        }
         TopicSubjects.checkFilters(config, definition.getDeadLetters());
         if (present != null && present.getConfig().getPartitioner() != config.getPartitioner()) {
             throw Refusal.invalid(

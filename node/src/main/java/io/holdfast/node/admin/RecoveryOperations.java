@@ -5,7 +5,6 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.internal.v1.AbortForgottenRequest;
@@ -123,9 +122,6 @@ final class RecoveryOperations {
                 return CompletableFuture.completedFuture(
                         Optional.of(new RecoveryPlanner.Answer(running.get(), List.of())));
             }
-            if (running.get().getFeatureLevel() < FeatureLevel.THIRD) {
-                throw Refusal.invalid(RecoveryPlanner.tooOld(row));
-            }
             ListSurvivorsRequest request = ListSurvivorsRequest.newBuilder()
                     .setMetadataVersion(image.version())
                     .build();
@@ -224,8 +220,7 @@ final class RecoveryOperations {
         Queue<DroppedRecords> dropped = new ConcurrentLinkedQueue<>();
         return metadata.current(context.left())
                 .thenCompose(image -> GrpcFutures.all(image.nodes().values().stream()
-                        .filter(row -> image.supports(FeatureLevel.THIRD)
-                                && !image.clusterNodes().isRemoved(row))
+                        .filter(row -> !image.clusterNodes().isRemoved(row))
                         .map(row -> abortForgotten(context, row)
                                 .thenAccept(answer -> dropped.addAll(answer.getDroppedList())))
                         .toList()))

@@ -5,7 +5,6 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.util.Timestamps;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.raft.GroupId;
@@ -84,7 +83,6 @@ final class RecoveryPlanner {
         named.forEach(this::checkLost);
         if (command.getPartitionsCount() > 0) {
             addWarnings();
-            checkVersions();
         }
     }
 
@@ -285,19 +283,5 @@ final class RecoveryPlanner {
         if (!named.isEmpty()) {
             plan.addWarnings("Nodes " + named + " can never return with their lost data directories.");
         }
-    }
-
-    private void checkVersions() {
-        if (!image.supports(FeatureLevel.THIRD)) {
-            plan.addWarnings("The feature level rises to " + FeatureLevel.THIRD
-                    + ", so you cannot go back to an earlier version.");
-            image.nodes().values().stream()
-                    .filter(node -> node.getFeatureLevel() < FeatureLevel.THIRD && !isGone(node.getNodeId()))
-                    .forEach(node -> obstacles.add(tooOld(node)));
-        }
-    }
-
-    static String tooOld(NodeRow node) {
-        return "install this version on node " + node.getNodeId() + " first: its version cannot recover partitions";
     }
 }

@@ -67,9 +67,6 @@ public final class TopicSettings {
             throw Refusal.invalid("use a max_message_bytes (max.message.bytes) of at most "
                     + limits.topicBatchBytesMax() + ", or raise limits.batch-size of all nodes");
         }
-        if (config.getMaxMessageBytes() > Math.max(limits.batchBytesMax(), Limits.SECOND_LEVEL_BATCH_BYTES)) {
-            FeatureLevel.require(image, FeatureLevel.THIRD, "a max_message_bytes of " + config.getMaxMessageBytes());
-        }
     }
 
     private static void checkRetention(TopicConfig config) {
@@ -99,12 +96,6 @@ public final class TopicSettings {
         }
         if (!isWithin(compaction.getKeepTombstones(), 0, SECONDS_MAX)) {
             throw Refusal.invalid("keep tombstones for 0 s to 1,000 years");
-        }
-        if (compaction.getAfter().getSeconds() > YEAR_SECONDS) {
-            FeatureLevel.require(image, FeatureLevel.SECOND, "a compaction.after of more than 1 year");
-        }
-        if (compaction.getKeepTombstones().getSeconds() > 10 * YEAR_SECONDS) {
-            FeatureLevel.require(image, FeatureLevel.SECOND, "a compaction.keep_tombstones of more than 10 years");
         }
     }
 

@@ -3,7 +3,6 @@ package io.holdfast.node.admin;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.memory.StateMemory;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.metadata.SubjectClaims;
@@ -166,7 +165,7 @@ final class TopicUpdates {
                 .setConfig(TopicSettings.checked(image, wanted))
                 .setReplicas(wanted.getReplicas())
                 .setExpectedVersion(topic.getVersion())
-                .setRecordsClaims(image.supports(FeatureLevel.THIRD));
+                .setRecordsClaims(true);
         if (request.hasEntry()) {
             update.setEntry(request.getEntry());
         }

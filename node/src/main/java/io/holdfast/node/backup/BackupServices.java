@@ -1,6 +1,5 @@
 package io.holdfast.node.backup;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.BackupCutNodeServiceGrpc;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.request.ApiService;
@@ -40,7 +39,6 @@ public final class BackupServices implements AutoCloseable {
     private <Q, R> Operation<Q, R> checked(Operation<Q, R> operation) {
         return (context, request) -> {
             node.state().checkLoaded();
-            FeatureLevel.require(node.state().image(), FeatureLevel.THIRD, "the cut of a backup");
             return operation.run(context, request);
         };
     }

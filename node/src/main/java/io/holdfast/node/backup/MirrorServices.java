@@ -1,6 +1,5 @@
 package io.holdfast.node.backup;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.internal.v1.MirrorNodeServiceGrpc;
 import io.holdfast.node.admin.MirrorTopics;
@@ -98,7 +97,6 @@ public final class MirrorServices {
                 .thenComposeAsync(
                         image -> {
                             node.state().publish(image);
-                            FeatureLevel.require(image, FeatureLevel.THIRD, "a mirror");
                             return operation.run(context, request);
                         },
                         node.executor());

@@ -2,7 +2,6 @@ package io.holdfast.node.backup;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.BackupHolds;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -124,7 +123,6 @@ final class MirrorWrites {
     }
 
     CompletableFuture<CopyScheduledResponse> copyScheduled(RequestContext context, CopyScheduledRequest request) {
-        FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "the copy of a scheduled record");
         GroupId partition = node.state().group(request.getPartition());
         Mirrors.checkEpoch(node.state().image().topic(partition.topicId()), request.getEpoch());
         return node.forwarder()

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.producer.ProducerTable;
@@ -29,7 +28,6 @@ record MirroredNumbers(NodeContext node, AppendValidator appends) {
     }
 
     CompletableFuture<CopyNumbersResponse> copy(RequestContext context, CopyNumbersRequest request) {
-        FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "the copy of a producer's number");
         GroupId partition = node.state().group(request.getPartition());
         TopicRow topic = node.state().topic(request.getPartition().getTopic(), partition.topicId());
         Mirrors.checkEpoch(topic, request.getEpoch());

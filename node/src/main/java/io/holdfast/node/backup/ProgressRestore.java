@@ -3,7 +3,6 @@ package io.holdfast.node.backup;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectClaims;
 import io.holdfast.consensus.metadata.Topics;
@@ -104,9 +103,6 @@ final class ProgressRestore {
     }
 
     private RelayCut relayCut(ByteString state) {
-        if (!state.isEmpty()) {
-            FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "the state of a relay");
-        }
         try {
             return RelayCut.parseFrom(state);
         } catch (InvalidProtocolBufferException e) {
@@ -118,7 +114,7 @@ final class ProgressRestore {
     private CompletableFuture<?> markRestored(RequestContext context, GroupId partition) {
         MetadataImage image = node.state().image();
         TopicRow topic = image.topic(partition.topicId());
-        if (topic == null || topic.getHasRestoredRelay() || !image.supports(FeatureLevel.FOURTH)) {
+        if (topic == null || topic.getHasRestoredRelay()) {
             return CompletableFuture.completedFuture(null);
         }
         MetadataCommand.Builder command = MetadataCommand.newBuilder();

@@ -8,7 +8,6 @@ import io.holdfast.consensus.compaction.CompactionPass.Scope;
 import io.holdfast.consensus.compaction.CompactionPass.Source;
 import io.holdfast.consensus.compaction.LastOffsets;
 import io.holdfast.consensus.memory.MemoryShare;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
@@ -133,7 +132,7 @@ public final class Compactor implements AutoCloseable {
         CompactionPass pass = new CompactionPass(paced(replica.compaction().source()), new LastOffsets(tableBytes));
         memory.take(tableBytes);
         try {
-            replica.compaction().run(scope, pass, state.image().supports(FeatureLevel.SECOND));
+            replica.compaction().run(scope, pass);
             LOG.info(
                     "{}: removed {} superseded records below offset {} in {} ms",
                     replica.group().group(),
@@ -148,9 +147,7 @@ public final class Compactor implements AutoCloseable {
 
     /** Ask it after the scope is fixed. If the current metadata have no hold, all records of the scope precede the cut of any backup. */
     private boolean isHeldNow(PartitionReplica replica, long until) {
-        if (state.image().supports(FeatureLevel.THIRD)) {
-            state.publish(metadata.current(METADATA_TIMEOUT).join());
-        }
+        state.publish(metadata.current(METADATA_TIMEOUT).join());
         return holders.obstacle(replica, Cause.COMPACTION, until).isPresent();
     }
 

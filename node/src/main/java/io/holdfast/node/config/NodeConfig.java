@@ -98,7 +98,7 @@ public record NodeConfig(
     /**
      * Limits for client requests, in bytes unless stated otherwise.
      *
-     * @param queuedBytesMax replaces {@code recordBytesMax} for the messages of exchanges, from feature level 3 on
+     * @param queuedBytesMax replaces {@code recordBytesMax} for the messages of exchanges
      */
     public record Limits(
             int recordBytesMax,
@@ -112,10 +112,8 @@ public record NodeConfig(
             int connectionsMax,
             int subscriptionsMax,
             int partitionsPerTopicMax) {
-        /** From feature level 2 on, every node lets a topic accept batches of this size: 10 MiB of messages with their encoding. */
-        public static final int SECOND_LEVEL_BATCH_BYTES = 11 << 20;
 
-        /** From feature level 3 on, every node lets a topic accept batches of this size. */
+        /** Every node lets a topic accept batches of this size. */
         public static final int LARGE_BATCH_BYTES = NewEntry.LARGE_BATCH_BYTES;
 
         /** The default of RabbitMQ 4. */

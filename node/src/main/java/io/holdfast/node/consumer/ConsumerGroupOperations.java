@@ -160,9 +160,6 @@ final class ConsumerGroupOperations {
         List<Long> topicIds =
                 request.getOffsetsList().stream().map(commits::topicId).toList();
         access.checkRead(context, "CommitOffsets", topicIds);
-        if (request.hasTransaction()) { // before forwarding, because an older leader would ignore the field
-            FeatureLevel.require(state.image(), FeatureLevel.TRANSACTIONS, "a transaction");
-        }
         GroupId shard = shards.of(request.getGroup());
         return atLeader(
                 context,

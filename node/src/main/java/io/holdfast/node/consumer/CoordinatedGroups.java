@@ -147,11 +147,7 @@ public final class CoordinatedGroups {
                                     member,
                                     () -> leave(RequestContext.ofNode(state.nodeId()), group, member, false));
                     return coordinator.heartbeat(
-                            request,
-                            ConsumerGroupRequests.complete(request.getCreateWith()),
-                            false,
-                            state.image().supports(FeatureLevel.SECOND),
-                            waitMs);
+                            request, ConsumerGroupRequests.complete(request.getCreateWith()), false, true, waitMs);
                 }));
     }
 
@@ -216,17 +212,15 @@ public final class CoordinatedGroups {
             BiFunction<ConsumerGroupCoordinator, ConsumerGroupCommit, CompletableFuture<List<Boolean>>> write) {
         ConsumerGroupCommit.Builder commit = ConsumerGroupCommit.newBuilder().setMember(member);
         List<Place> places = new ArrayList<>();
-        boolean storesEpochs = state.image().supports(FeatureLevel.SECOND);
+
         offsets.forEach((place, committed) -> {
             places.add(place);
             commit.addOwnerships(OwnedPartition.newBuilder()
                             .setTopicId(place.topicId())
                             .setPartition(place.partition()))
                     .addOffsets(committed.offset())
-                    .addMetadata(committed.metadata());
-            if (storesEpochs) {
-                commit.addLeaderEpochs(Math.max(-1, committed.leaderEpoch()));
-            }
+                    .addMetadata(committed.metadata())
+                    .addLeaderEpochs(Math.max(-1, committed.leaderEpoch()));
         });
         try {
             access.checkMember(context, "CommitOffsets", group);

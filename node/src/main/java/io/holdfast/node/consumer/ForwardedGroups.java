@@ -3,7 +3,6 @@ package io.holdfast.node.consumer;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.ConsumerGroupLocks;
 import io.holdfast.internal.v1.DescribeInShardResponse;
 import io.holdfast.internal.v1.PartitionLock;
@@ -78,7 +77,6 @@ public final class ForwardedGroups {
     public void admit(RequestContext context, String call, String group) {
         access.checkMember(context, call, group);
         GroupNames.checkGroup(group);
-        FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "a consumer of " + protocol);
     }
 
     /** @param present the subscriptions of the other members, oldest first */

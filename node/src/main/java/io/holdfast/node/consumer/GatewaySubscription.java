@@ -1,6 +1,5 @@
 package io.holdfast.node.consumer;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
@@ -43,11 +42,11 @@ public final class GatewaySubscription {
         return topics.get().stream().filter(mayRead).toList();
     }
 
-    /** Completes when the group has the topics that keep records by the current metadata. Has no effect below feature level 3. */
+    /** Completes when the group has the topics that keep records by the current metadata. */
     public CompletableFuture<Void> store() {
         MetadataImage image = state.image();
         Stored before = stored;
-        if (before.metadataVersion == image.version() || !image.supports(FeatureLevel.THIRD)) {
+        if (before.metadataVersion == image.version()) {
             return CompletableFuture.completedFuture(null);
         }
         Set<Long> topicIds = topics.get().stream()

@@ -84,18 +84,20 @@ public final class GroupLag {
     }
 
     private static ConsumerGroupPartition complete(ConsumerGroupPartition partition, MeasureLagResponse facts) {
-        // Older nodes send neither the readable end nor the number of records.
-        long end = facts.hasReadableEnd() ? Math.max(facts.getOffset(), facts.getReadableEnd()) : facts.getEnd();
-        long lag = facts.hasRecords() ? facts.getRecords() : end - facts.getOffset() - facts.getSkippedAfter();
+        long end = Math.max(facts.getOffset(), facts.getReadableEnd());
         ConsumerGroupPartition.Builder full = partition.toBuilder()
                 .setLogStartOffset(facts.getLogStartOffset())
                 .setEnd(end)
-                .setLag(lag)
+                .setLag(facts.getRecords())
                 .setProducedPerSecond(facts.getProducedPerSecond());
         if (facts.hasAgeMs()) {
             full.setLagTime(Durations.fromMillis(facts.getAgeMs()));
         }
-        Forecast.drain(lag, full.getLagTime(), facts.getProducedPerSecond(), partition.getConsumedPerSecond())
+        Forecast.drain(
+                        facts.getRecords(),
+                        full.getLagTime(),
+                        facts.getProducedPerSecond(),
+                        partition.getConsumedPerSecond())
                 .ifPresent(full::setDrain);
         return full.build();
     }

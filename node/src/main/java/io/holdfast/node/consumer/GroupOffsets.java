@@ -2,7 +2,6 @@ package io.holdfast.node.consumer;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.internal.v1.ConsumerGroupSeek;
 import io.holdfast.internal.v1.ConsumerGroupStage;
@@ -64,7 +63,7 @@ public final class GroupOffsets {
      *
      * @param offset negative to forget what was committed before, so that the client's own setting says where members start
      * @param metadata text that the client stored with the offset; empty for none
-     * @param leaderEpoch of the record before the offset, as the client named it; negative for none. Stored from feature level 2 on
+     * @param leaderEpoch of the record before the offset, as the client named it; negative for none
      */
     public record Committed(long offset, String metadata, int leaderEpoch) {}
 
@@ -163,9 +162,7 @@ public final class GroupOffsets {
     }
 
     private CompletableFuture<Void> changeInterest(String group, Set<Long> added, Set<Long> removed) {
-        return state.image().supports(FeatureLevel.THIRD)
-                ? onLeader(group, coordinator -> coordinator.changeInterest(group, added, removed))
-                : CompletableFuture.completedFuture(null);
+        return onLeader(group, coordinator -> coordinator.changeInterest(group, added, removed));
     }
 
     /** Creates the group if the write does not find it. */
@@ -186,7 +183,7 @@ public final class GroupOffsets {
                 .setPartition(place.partition)
                 .setOffset(committed.offset)
                 .setMetadata(committed.metadata);
-        if (committed.leaderEpoch >= 0 && state.image().supports(FeatureLevel.SECOND)) {
+        if (committed.leaderEpoch >= 0) {
             row.setLeaderEpoch(committed.leaderEpoch);
         }
         return row.build();

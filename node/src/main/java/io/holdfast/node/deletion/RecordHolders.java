@@ -3,7 +3,6 @@ package io.holdfast.node.deletion;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -91,10 +90,8 @@ public final class RecordHolders {
         if (before > yielded(Holder.QUEUE_GROUP, topic(replica), due)) {
             trim.addAllQueueGroupIds(queueGroups(replica));
         }
-        if (state.image().supports(FeatureLevel.SECOND)) {
-            trim.setSparesSnapshotsFrom(yielded(Holder.SNAPSHOT, topic(replica), due));
-        }
-        return trim.build();
+        return trim.setSparesSnapshotsFrom(yielded(Holder.SNAPSHOT, topic(replica), due))
+                .build();
     }
 
     /** Who is in the way of a single request to delete the records before an offset. */

@@ -2,7 +2,6 @@ package io.holdfast.node.gateway;
 
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.consensus.metadata.TopicRole;
@@ -225,18 +224,6 @@ public final class Catalog {
     /** Whether the cluster has reached a feature level, as far as this node knows. */
     public boolean supports(int featureLevel) {
         return state.image().supports(featureLevel);
-    }
-
-    /** The same, but asks the leader of the metadata before it answers no. */
-    public CompletableFuture<Boolean> supportsNow(RequestContext context, int featureLevel) {
-        return supports(featureLevel)
-                ? CompletableFuture.completedFuture(true)
-                : node.metadata().current(context.left()).thenApply(image -> image.supports(featureLevel));
-    }
-
-    /** @throws Refusal that names the feature, if the cluster has not reached a feature level */
-    public void require(int featureLevel, String feature) {
-        FeatureLevel.require(state.image(), featureLevel, feature);
     }
 
     /** @throws Refusal UNAVAILABLE if the node has not had the current metadata since its start */

@@ -1,7 +1,6 @@
 package io.holdfast.node.log;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicUse;
@@ -77,7 +76,7 @@ public final class AppendValidator {
 
     /** The largest batch that a partition stores, whatever its topic accepts from clients. */
     public int storedBytesMax() {
-        return check.storedBytesMax(state.image());
+        return check.storedBytesMax();
     }
 
     public Limits limits() {
@@ -163,17 +162,10 @@ public final class AppendValidator {
         int records = 0;
         for (RecordBatch part : parts) {
             Sequence place = Sequences.part(sequence, records, part.recordCount());
-            appends.add(new BatchAppend(
-                    part.bytes(),
-                    checkSequence(part, place),
-                    indexesTimestamps() ? terms.withTimestampOf(part) : terms));
+            appends.add(new BatchAppend(part.bytes(), checkSequence(part, place), terms.withTimestampOf(part)));
             records += part.recordCount();
         }
         return appends;
-    }
-
-    private boolean indexesTimestamps() {
-        return state.image().supports(FeatureLevel.THIRD);
     }
 
     /** Validates a batch from a backup. */
@@ -184,9 +176,7 @@ public final class AppendValidator {
     /** Restores batches that {@link #acceptStored} has validated to a partition that this node leads. Completes with the new end offset. */
     CompletableFuture<Long> restore(
             GroupId group, @Nullable Long skipFrom, long firstOffset, long appendMs, List<Placed> batches) {
-        return leader(group, TopicUse.APPEND)
-                .commands()
-                .restore(skipFrom, firstOffset, appendMs, batches, state.image().supports(FeatureLevel.THIRD));
+        return leader(group, TopicUse.APPEND).commands().restore(skipFrom, firstOffset, appendMs, batches);
     }
 
     /** @throws Refusal if clients may not delete ranges of the topic's records */
@@ -264,8 +254,8 @@ public final class AppendValidator {
             // Checked first, because it costs less.
             PartitionReplica replica = leader(group, sender.isNode() ? TopicUse.APPEND_OWN : TopicUse.APPEND);
             List<RecordBatch> parts = check.accept(image, group, sender, batch, scheduled);
-            SubjectRules.check(image, group, parts, check.storedBytesMax(image), delays);
-            Sequences.checkNumbers(image, sequence, batch.recordCount());
+            SubjectRules.check(image, group, parts, check.storedBytesMax(), delays);
+            Sequences.checkNumbers(sequence, batch.recordCount());
             checkSessionRoom(replica, parts, sequence);
             return parts;
         } catch (Refusal e) {
@@ -313,12 +303,12 @@ public final class AppendValidator {
                     + batch.baseSequence() + " in the batch, " + sequence.getProducerId() + ", "
                     + sequence.getFirstSequence() + " in the request");
         }
-        boolean mayResume = sequence.getMayResume() && state.image().supports(FeatureLevel.SECOND);
+
         return new BatchAppend.Sequence(
                 sequence.getProducerId(),
                 sequence.getEpoch(),
                 sequence.getFirstSequence(),
-                mayResume,
+                sequence.getMayResume(),
                 Sequences.lastNumber(sequence));
     }
 }

@@ -3,7 +3,6 @@ package io.holdfast.node.log;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.proposal.BatchAppend;
@@ -226,7 +225,6 @@ public final class BackupOperations {
     }
 
     private void checkPlaced(RestoreBatchesRequest request) {
-        FeatureLevel.require(node.state().image(), FeatureLevel.THIRD, "placed_batches");
         if (request.getBatchesCount() > 0) {
             throw Refusal.invalid("set either batches or placed_batches");
         }

@@ -1,7 +1,6 @@
 package io.holdfast.node.log;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.NewEntry;
@@ -52,14 +51,11 @@ final class BatchCheck {
             int plainBytesMax = batch.recordCount() == 1 ? bytesMax : limits.batchBytesMax();
             try {
                 checkLargest(
-                        image,
-                        topic,
-                        batch,
-                        batch.verifyRecords(plainBytesMax - RecordBatch.HEADER_BYTES, mayBePrepared));
+                        topic, batch, batch.verifyRecords(plainBytesMax - RecordBatch.HEADER_BYTES, mayBePrepared));
                 return List.of(batch);
             } catch (BatchTooLargeException e) {
                 BatchSplit split = split(batch, bytesMax, mayBePrepared);
-                checkLargest(image, topic, batch, split.largestRecordBytes());
+                checkLargest(topic, batch, split.largestRecordBytes());
                 return split.parts();
             }
         } catch (BatchTooLargeException e) {
@@ -71,7 +67,7 @@ final class BatchCheck {
 
     /** A node passes on records that were checked when they came. Their senders may have an acknowledgement, and cannot split them. */
     private MessageLimits limitsOf(MetadataImage image, GroupId group, Principal sender) {
-        int stored = storedBytesMax(image);
+        int stored = storedBytesMax();
         if (sender.isNode()) {
             return new MessageLimits(stored, stored);
         }
@@ -88,12 +84,11 @@ final class BatchCheck {
     }
 
     /**
-     * A record above the limit is accepted if its batch is within that limit, compressed, and a read can return the record. Nodes of feature
-     * level 1 could not make a dead letter of it.
+     * A record above the limit is accepted if its batch is within that limit, compressed, and a read can return the record.
      */
-    private void checkLargest(MetadataImage image, MessageLimits topic, RecordBatch batch, int recordBytes) {
+    private void checkLargest(MessageLimits topic, RecordBatch batch, int recordBytes) {
         boolean isSmall = batch.sizeInBytes() - RecordBatch.HEADER_BYTES <= topic.recordBytes();
-        if (recordBytes <= topic.recordBytes() || !isSmall || !image.supports(FeatureLevel.SECOND)) {
+        if (recordBytes <= topic.recordBytes() || !isSmall) {
             topic.checkRecord(recordBytes);
         } else if (recordBytes > Reads.bytesMax(limits)) {
             throw tooLarge("split the record, or raise limits.read-size: decompressed, it has " + recordBytes
@@ -109,7 +104,7 @@ final class BatchCheck {
     /** Checks a batch that may come from a log, so that some of its records may be missing. */
     RecordBatch acceptStored(MetadataImage image, ByteBuffer bytes) {
         RecordBatch batch = new RecordBatch(bytes);
-        checkSize(batch, storedBytesMax(image));
+        checkSize(batch, storedBytesMax());
         try {
             batch.verify();
         } catch (InvalidBatchException e) {
@@ -119,11 +114,8 @@ final class BatchCheck {
     }
 
     /** The most bytes of batches that all nodes take in one Raft entry. */
-    int storedBytesMax(MetadataImage image) {
-        int large = image.supports(FeatureLevel.THIRD) ? Limits.LARGE_BATCH_BYTES : Limits.SECOND_LEVEL_BATCH_BYTES;
-        return image.supports(FeatureLevel.SECOND)
-                ? Math.max(limits.batchBytesMax(), large + NewEntry.GROWTH_BYTES_MAX)
-                : limits.batchBytesMax();
+    int storedBytesMax() {
+        return Math.max(limits.batchBytesMax(), Limits.LARGE_BATCH_BYTES + NewEntry.GROWTH_BYTES_MAX);
     }
 
     private static void checkSize(RecordBatch batch, int bytesMax) {

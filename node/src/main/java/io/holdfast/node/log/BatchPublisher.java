@@ -3,7 +3,6 @@ package io.holdfast.node.log;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.dedup.MessageId;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.AppendLimits;
 import io.holdfast.consensus.proposal.AppendResult;
@@ -156,7 +155,7 @@ final class BatchPublisher {
         }
         List<LogRecord> records = RecordConversion.decode(batch);
         if (scheduled) {
-            records.replaceAll(record -> PreparedRules.accept(state.image(), record, terms));
+            records.replaceAll(record -> PreparedRules.accept(record, terms));
             checkScheduled(records);
         }
         List<@Nullable Long> dueMs = scheduled ? dueTimes(records) : Collections.nCopies(records.size(), null);
@@ -197,11 +196,9 @@ final class BatchPublisher {
         return new Ids(ids, windowMs);
     }
 
-    /** Below feature level 3, a scheduled record is always part of a Raft command. Only a single record can exceed the limit. */
+    /** Only a single record can exceed the limit. */
     private void checkScheduled(List<LogRecord> records) {
-        int bytesMax = state.image().supports(FeatureLevel.THIRD)
-                ? appends.storedBytesMax()
-                : appends.limits().batchBytesMax();
+        int bytesMax = appends.storedBytesMax();
         if (records.size() == 1 && RecordBatchBuilder.sizeInBytesMax(records.get(0)) > bytesMax) {
             throw BatchCheck.tooLarge(
                     "split the record, or remove its due time: a scheduled record may have " + bytesMax + " bytes");
@@ -268,8 +265,7 @@ final class BatchPublisher {
                     .withDueMs(dueMs.get(i))
                     .withNewPrepared(PreparedRules.isNew(state.image(), records.get(i)))
                     .withScheduledInPayload(
-                            single.sizeInBytes() > appends.limits().batchBytesMax()
-                                    && state.image().supports(FeatureLevel.THIRD));
+                            single.sizeInBytes() > appends.limits().batchBytesMax());
             if (ids != null) {
                 terms = terms.withIds(new Ids(ids.ids().subList(i, i + 1), ids.windowMs()));
             }

@@ -5,13 +5,11 @@ import io.grpc.Channel;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.component.SkippedOffsets;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.consensus.subject.SubjectSelection;
 import io.holdfast.internal.v1.OpenNumberedProducer;
 import io.holdfast.internal.v1.ProducerBatch;
 import io.holdfast.internal.v1.TopicRow;
@@ -126,7 +124,6 @@ public final class LogOperations {
                         context,
                         "OpenProducer",
                         Need.topic(Action.ACTION_PUBLISH, request.getPartition().getTopic()));
-        FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "a numbered record");
         if (request.getName().isEmpty()) {
             throw Refusal.invalid("give the producer a name: the partition remembers its numbers under it");
         }
@@ -222,7 +219,7 @@ public final class LogOperations {
                 request.getConsistency().hasAny(),
                 () -> reads.read(context, group, request),
                 leader -> RemoteReads.read(context, leader, request, reads.bytesMax(request)));
-        CompletableFuture<ReadResponse> answer = intact.orElsewhere(
+        return intact.orElsewhere(
                 read,
                 context,
                 group,
@@ -231,19 +228,6 @@ public final class LogOperations {
                         to,
                         request.toBuilder().setConsistency(consistency).build(),
                         reads.bytesMax(request)));
-        return request.getSubjectsCount() == 0 || node.state().image().supports(FeatureLevel.SECOND)
-                ? answer
-                : answer.thenApply(all -> matching(all, reads.selection(group, request.getSubjectsList())));
-    }
-
-    /** A node of a version without subjects ignores the filters of a forwarded read. */
-    private static ReadResponse matching(ReadResponse all, SubjectSelection selection) {
-        return all.toBuilder()
-                .clearRecords()
-                .addAllRecords(all.getRecordsList().stream()
-                        .filter(stored -> selection.matches(RecordConversion.ofStored(stored.getRecord())))
-                        .toList())
-                .build();
     }
 
     private CompletableFuture<ReadLastValuesResponse> readLastValues(

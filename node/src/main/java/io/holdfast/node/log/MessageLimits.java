@@ -1,7 +1,5 @@
 package io.holdfast.node.log;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.v1.TopicConfig;
@@ -23,8 +21,8 @@ public record MessageLimits(int recordBytes, int batchBytes) {
     }
 
     /** The limits for a message of an exchange, which can be larger than other records. */
-    public static MessageLimits ofQueued(MetadataImage image, TopicConfig topic, Limits node) {
-        return topic.hasMaxMessageBytes() || !image.supports(FeatureLevel.THIRD)
+    public static MessageLimits ofQueued(TopicConfig topic, Limits node) {
+        return topic.hasMaxMessageBytes()
                 ? of(topic, node)
                 : new MessageLimits(node.queuedBytesMax(), Math.max(node.batchBytesMax(), node.queuedBytesMax()));
     }

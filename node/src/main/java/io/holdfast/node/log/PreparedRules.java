@@ -17,10 +17,6 @@ public final class PreparedRules {
 
     private PreparedRules() {}
 
-    public static void checkLevel(MetadataImage image) {
-        FeatureLevel.require(image, FeatureLevel.FOURTH, "a prepared record");
-    }
-
     public static void checkGroup(String group) {
         checkName("name a producer group", group);
     }
@@ -57,11 +53,11 @@ public final class PreparedRules {
     }
 
     /** A record of a scheduled batch as the leader stores it. */
-    static LogRecord accept(MetadataImage image, LogRecord record, BatchAppend.Terms terms) {
+    static LogRecord accept(LogRecord record, BatchAppend.Terms terms) {
         if (!PreparedRecord.isMarked(record)) {
             return record;
         }
-        checkLevel(image);
+
         if (terms.transaction() != null) {
             throw Refusal.invalid("prepare the record outside the transaction");
         }

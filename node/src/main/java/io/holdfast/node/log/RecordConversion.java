@@ -116,16 +116,6 @@ public final class RecordConversion {
         return null;
     }
 
-    /** The same record, with its subjects also in headers. */
-    static Record withSubjectHeaders(Record record) {
-        if (record.getSubject().isEmpty() && record.getReplyTo().isEmpty()) {
-            return record;
-        }
-        Record.Builder copy = record.toBuilder().clearHeaders();
-        headers(record).forEach(header -> copy.addHeaders(toApi(header)));
-        return copy.build();
-    }
-
     private static RecordHeader toLog(Header header) {
         if (header.getNoValue() && !header.getValue().isEmpty()) {
             throw Refusal.invalid("set either value or no_value of a header");

@@ -8,7 +8,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.dedup.MessageId;
 import io.holdfast.consensus.memory.MemoryUse;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.consensus.proposal.AppendResult;
@@ -93,11 +92,7 @@ public final class RecordPublisher {
             throw Refusal.invalid("send at least one record");
         }
         TopicRow topic = node.state().topic(request.getTopic(), request.getTopicId());
-        if (request.getRecordsList().stream()
-                .anyMatch(record -> !record.getPreparedBy().isEmpty())) {
-            PreparedRules.checkLevel(node.state().image()); // an older leader would ignore the field
-        }
-        Sequences.checkNumbers(node.state().image(), sequence(request), request.getRecordsCount());
+        Sequences.checkNumbers(sequence(request), request.getRecordsCount());
         if (request.hasExpectedSubjectOffset()) {
             return publish(context, withConditionHeader(topic, request));
         }
@@ -220,20 +215,7 @@ public final class RecordPublisher {
                         group,
                         () -> publishInTurn(context, group, request),
                         LogServiceGrpc.getPublishMethod(),
-                        () -> forLeader(request));
-    }
-
-    /** A leader of an older version would ignore the fields of subjects, but stores their headers. */
-    private PublishRequest forLeader(PublishRequest request) {
-        if (node.state().image().supports(FeatureLevel.SECOND)) {
-            return request;
-        }
-        return request.toBuilder()
-                .clearRecords()
-                .addAllRecords(request.getRecordsList().stream()
-                        .map(RecordConversion::withSubjectHeaders)
-                        .toList())
-                .build();
+                        () -> request);
     }
 
     private CompletableFuture<PublishResponse> publishInTurn(
@@ -306,14 +288,12 @@ public final class RecordPublisher {
     public CompletableFuture<List<PublishResult>> publishOwn(RequestContext context, NodeBatch batch) {
         PublishRequest header = batch.header();
         int bytes = bytesMax(batch.records());
-        if ((large.isLarge(bytes) && batch.sendIds().isEmpty())
-                || !node.state().image().supports(FeatureLevel.THIRD)) {
-            // Not every leader lets a large encoded batch wait for its turn, and one of level 2 takes none.
+        if (large.isLarge(bytes) && batch.sendIds().isEmpty()) {
+            // Not every leader lets a large encoded batch wait for its turn.
             return publish(context, batch.toRequest()).thenApply(PublishResponse::getResultsList);
         }
         GroupId group = group(header);
-        Supplier<List<ConnectionEpoch>> connections =
-                node.state().image().supports(FeatureLevel.FOURTH) ? batch.connections() : List::of;
+        Supplier<List<ConnectionEpoch>> connections = batch.connections();
         // Each attempt encodes, so that a batch that waits for a leader takes no further memory.
         Supplier<ByteBuffer> encoded = () -> encode(batch.records(), bytes, sequence(header), transaction(header));
         return node.forwarder()
@@ -398,8 +378,7 @@ public final class RecordPublisher {
         return Terms.NONE
                 .withAdmitted(large.isLarge(request.getSerializedSize()))
                 .withUser(producers.check(context, sequence(request)))
-                // Below this level, live subscribers get nothing from logs.
-                .withSkipLive(request.getSkipLive() && node.state().image().supports(FeatureLevel.SECOND))
+                .withSkipLive(request.getSkipLive())
                 .withExpectedOffset(request.hasExpectedOffset() ? request.getExpectedOffset() : null)
                 .withKeysVersion(request.hasKeysVersion() ? request.getKeysVersion() : null);
     }

@@ -2,8 +2,6 @@ package io.holdfast.node.log;
 
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.v1.Sequence;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +10,10 @@ import org.jspecify.annotations.Nullable;
 final class Sequences {
     private Sequences() {}
 
-    static void checkNumbers(MetadataImage image, @Nullable Sequence sequence, int records) {
+    static void checkNumbers(@Nullable Sequence sequence, int records) {
         if (sequence == null || sequence.getNumbersCount() == 0) {
             return;
         }
-        FeatureLevel.require(image, FeatureLevel.FOURTH, "a numbered record");
         if (sequence.getProducerId() < ProducerIdSpace.NAMED_FROM || sequence.getMayResume()) {
             throw Refusal.invalid("send numbered records as a producer with a name, and without may_resume");
         }

@@ -1,7 +1,6 @@
 package io.holdfast.node.log;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.consensus.metadata.TopicRole;
@@ -44,7 +43,7 @@ final class SubjectRules {
         Set<Subject> checked = new HashSet<>();
         for (RecordBatch part : parts) {
             part.forEachStored(0, (offsetDelta, record) -> {
-                checkRoomToGrow(image, record, storedBytesMax);
+                checkRoomToGrow(record, storedBytesMax);
                 delays.check(image, record);
                 Subject subject = subject(record);
                 if (subject != null && checked.add(subject)) {
@@ -59,7 +58,7 @@ final class SubjectRules {
         if (!appliesTo(topic)) {
             return;
         }
-        checkRoomToGrow(image, record, storedBytesMax);
+        checkRoomToGrow(record, storedBytesMax);
         delays.check(image, record);
         Subject subject = subject(record);
         if (subject != null) {
@@ -72,11 +71,10 @@ final class SubjectRules {
     }
 
     /** The relay would keep such a record, and all later ones, waiting for ever. */
-    private static void checkRoomToGrow(MetadataImage image, LogRecord record, int storedBytesMax) {
+    private static void checkRoomToGrow(LogRecord record, int storedBytesMax) {
         long headers = record.headers().size() + ADDED_HEADERS;
-        if ((headers > RecordBatch.HEADERS_MAX
-                        || record.sizeInBytes() + GROWTH_BYTES_PER_HEADER * headers > storedBytesMax)
-                && image.supports(FeatureLevel.THIRD)) {
+        if (headers > RecordBatch.HEADERS_MAX
+                || record.sizeInBytes() + GROWTH_BYTES_PER_HEADER * headers > storedBytesMax) {
             throw BatchCheck.tooLarge(
                     "split the record, or send fewer headers: it leaves no room for the headers of a bound queue");
         }

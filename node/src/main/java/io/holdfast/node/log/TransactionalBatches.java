@@ -2,15 +2,11 @@ package io.holdfast.node.log;
 
 import io.holdfast.consensus.ProducerIdSpace;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.transaction.TransactionGate;
-import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Sequence;
 import io.holdfast.v1.TransactionRef;
 import java.nio.ByteBuffer;
@@ -50,7 +46,7 @@ final class TransactionalBatches {
         }
         appends.leader(group);
         checkInside(transaction, sequence);
-        boolean defersEffects = defersEffects(group);
+
         if (scheduled) {
             checkMaySchedule(context);
         }
@@ -65,15 +61,13 @@ final class TransactionalBatches {
                         group,
                         bytes,
                         sequence,
-                        terms.withUser(0).withTransaction(stamp, defersEffects),
+                        terms.withUser(0).withTransaction(stamp),
                         scheduled));
     }
 
     /** Such a batch could take the sequences of a transaction, or fence its producer. */
     private void checkOutside(@Nullable Sequence sequence) {
-        if (sequence != null
-                && ProducerIdSpace.isTransactional(sequence.getProducerId())
-                && state.image().supports(FeatureLevel.TRANSACTIONS)) {
+        if (sequence != null && ProducerIdSpace.isTransactional(sequence.getProducerId())) {
             throw Refusal.invalid("send the batch in a transaction: its producer has a transactional id");
         }
     }
@@ -86,26 +80,11 @@ final class TransactionalBatches {
         }
     }
 
-    /** Whether replicas can let message ids and the rules of a stream wait for the commit. Refuses a topic that needs this otherwise. */
-    private boolean defersEffects(GroupId group) {
-        MetadataImage image = state.image();
-        TopicRow topic = image.topic(group.topicId());
-        if (topic != null && (topic.getConfig().hasStream() || BatchPublisher.dedupWindowMs(topic.getConfig()) > 0)) {
-            FeatureLevel.require(
-                    image, FeatureLevel.FOURTH, "a transaction on a stream or a topic with a dedup_window");
-        }
-        return image.supports(FeatureLevel.FOURTH);
-    }
-
     /** Only nodes may schedule records in a transaction: replicas keep their positions in memory, and a node limits their number. */
     void checkMaySchedule(RequestContext context) {
         if (!context.principal().isNode()) {
             throw Refusal.invalid(
                     "remove deliver_at or prepared_by, or send the record outside the transaction: a transaction cannot schedule records");
-        }
-        if (!state.image().supports(FeatureLevel.THIRD)) {
-            throw Refusal.of(
-                    ErrorReason.ERROR_REASON_UNAVAILABLE, "try again: this node does not know feature level 3 yet");
         }
     }
 }

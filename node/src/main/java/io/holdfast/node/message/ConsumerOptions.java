@@ -51,7 +51,7 @@ public record ConsumerOptions(
         this(name, isExclusive, priority, credits, selector, isDominant, null);
     }
 
-    /** The same consumer in one partition. It needs feature level 4. */
+    /** The same consumer in one partition. */
     public ConsumerOptions in(PartitionTerms terms) {
         return new ConsumerOptions(name, isExclusive, priority, credits, selector, isDominant, terms);
     }
@@ -60,9 +60,8 @@ public record ConsumerOptions(
         return bound == null ? OptionalInt.empty() : OptionalInt.of(bound.partition());
     }
 
-    /** A consumer that asks to be both dominant and exclusive is exclusive only while some nodes know no dominance. */
-    public ConsumerOptions effective(boolean nodesKnowDominance) {
-        boolean dominates = isDominant && nodesKnowDominance;
-        return new ConsumerOptions(name, isExclusive && !dominates, priority, credits, selector, dominates, bound);
+    /** A consumer that asks to be both dominant and exclusive is only dominant. */
+    public ConsumerOptions effective() {
+        return new ConsumerOptions(name, isExclusive && !isDominant, priority, credits, selector, isDominant, bound);
     }
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class MessageSelector {
     public static final MessageSelector ALL = new MessageSelector("", null);
 
-    /** The argument of a binding: only messages that match pass it. From feature level 3 on. */
+    /** The argument of a binding: only messages that match pass it. */
     public static final String ARGUMENT = "holdfast-selector";
 
     private static final String REDELIVERED = "JMSRedelivered";
@@ -99,9 +99,6 @@ public final class MessageSelector {
 
     /** @throws Refusal if the cluster has nodes that would ignore or refuse it */
     public void checkLevel(MetadataImage image) {
-        if (!isAll()) {
-            FeatureLevel.require(image, FeatureLevel.THIRD, "a selector");
-        }
         int prefix = text.startsWith(Selector.CONVERTS) ? Selector.CONVERTS.length() : 0;
         if (text.length() - prefix > Selector.FOURTH_LEVEL_CHARACTERS_MAX) {
             FeatureLevel.require(image, FeatureLevel.FIFTH, "so long a selector");

@@ -18,7 +18,7 @@ public interface QueueReader {
      * Prepares the deletion of a queue that meets one or both of these conditions: it takes no further messages or consumers. Otherwise it
      * completes with false, and changes nothing.
      *
-     * @param isUnused it has no consumers; needs feature level 3
+     * @param isUnused it has no consumers
      * @param isEmpty it has no ready messages
      */
     CompletableFuture<Boolean> closeIf(RequestContext context, DeclaredQueue queue, boolean isUnused, boolean isEmpty);

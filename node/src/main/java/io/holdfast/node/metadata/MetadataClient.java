@@ -47,13 +47,6 @@ public final class MetadataClient {
     private final ScheduledExecutorService timer;
     private final MetadataSpread spread;
 
-    private volatile Precondition precondition = (command, timeout) -> CompletableFuture.completedFuture(null);
-
-    /** Delays or refuses the commands that this node submits. */
-    public interface Precondition {
-        CompletableFuture<Void> before(MetadataCommand command, Duration timeout);
-    }
-
     public MetadataClient(
             MetadataReplica replica,
             MetadataFollower follower,
@@ -72,24 +65,14 @@ public final class MetadataClient {
                 Timer.of(timer, Runnable::run));
     }
 
-    public void setPrecondition(Precondition ofAll) {
-        precondition = ofAll;
-    }
-
     /** Completes with the reply, or fails with a {@link Refusal}. */
     public CompletableFuture<MetadataReply> submit(MetadataCommand command, Duration timeout) {
         try {
-            if (!command.hasBeginRecovery()) { // it raises the level itself
-                FeatureLevel.requireFieldsOf(state.image(), command);
-            }
+            FeatureLevel.requireFieldsOf(state.image(), command);
         } catch (Refusal tooNew) {
             return CompletableFuture.failedFuture(tooNew);
         }
         long deadline = System.nanoTime() + timeout.toNanos();
-        return precondition.before(command, timeout).thenCompose(ok -> submitNow(command, deadline));
-    }
-
-    private CompletableFuture<MetadataReply> submitNow(MetadataCommand command, long deadline) {
         MetadataCommand stamped =
                 command.toBuilder().setNowMs(WallClock.millis()).build();
         return withRetries(

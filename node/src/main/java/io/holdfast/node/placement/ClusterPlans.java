@@ -1,7 +1,6 @@
 package io.holdfast.node.placement;
 
 import io.holdfast.consensus.metadata.ClusterNodes;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.raft.GroupId;
@@ -90,11 +89,7 @@ public final class ClusterPlans {
     /** The number of replicas that a partition should have. Shards get more as the cluster grows, and keep them. */
     private static int replicas(MetadataImage image, TopicRow topic, PartitionAssignment assignment) {
         if (!TopicRole.SHARD.isOf(topic)) {
-            // Below level 3, founders that leave a group that was never opened do not vote, so only one may leave at a
-            // time.
-            return image.supports(FeatureLevel.THIRD)
-                    ? topic.getReplicas()
-                    : Math.max(topic.getReplicas(), assignment.getReplicaNodesCount() - 1);
+            return topic.getReplicas();
         }
         int active = (int) image.nodes().keySet().stream()
                 .filter(node -> image.clusterNodes().state(node) == NodeState.NODE_STATE_ACTIVE)

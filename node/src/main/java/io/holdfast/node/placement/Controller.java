@@ -1,6 +1,5 @@
 package io.holdfast.node.placement;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.raft.GroupId;
@@ -191,7 +190,7 @@ public final class Controller {
             return false;
         }
         ChangeReplicasCommand.Builder command =
-                ChangeReplicasCommand.newBuilder().setKeepsFounders(image.supports(FeatureLevel.THIRD));
+                ChangeReplicasCommand.newBuilder().setKeepsFounders(true);
         for (PlannedChange change : changes) {
             givenAway.add(change, nanoClock.getAsLong());
             command.addChanges(ReplicaChange.newBuilder()

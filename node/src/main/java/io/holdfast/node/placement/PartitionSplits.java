@@ -108,7 +108,7 @@ final class PartitionSplits {
             split.setIsOver(true);
         } else if (parent.hasRecordsEnd()) {
             split.setIsOver(replica.log().startOffset() >= parent.getRecordsEnd());
-        } else if (state.image().supports(2) && replica.stableOffset() >= end) {
+        } else if (replica.stableOffset() >= end) {
             split.setRecordsEnd(replica.log().recordsEnd(end));
         }
         if ((split.getIsOver() || split.hasRecordsEnd()) && splitting.add(group)) {

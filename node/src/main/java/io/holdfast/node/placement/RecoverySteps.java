@@ -1,6 +1,5 @@
 package io.holdfast.node.placement;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -62,9 +61,7 @@ public final class RecoverySteps {
 
     /** Whether a {@link #tick} is due. After a start, the image can be older than one on which this node has acted. */
     public boolean isNeeded() {
-        return !state.isLoading()
-                && state.image().version() != idleVersion
-                && state.image().supports(FeatureLevel.THIRD);
+        return !state.isLoading() && state.image().version() != idleVersion;
     }
 
     public void tick() {

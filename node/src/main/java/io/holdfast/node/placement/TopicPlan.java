@@ -1,7 +1,6 @@
 package io.holdfast.node.placement;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicSplits;
@@ -100,11 +99,9 @@ public final class TopicPlan {
 
     /** A topic that replaces a deleted one gets a higher leader epoch, by which Kafka's consumers notice that they must start again. */
     private static CreateTopicCommand.Builder withEpoch(MetadataImage image, String name) {
-        CreateTopicCommand.Builder command = CreateTopicCommand.newBuilder();
-        if (image.supports(FeatureLevel.SECOND)) {
-            command.setLeaderEpoch((int) Math.min(image.events().lastDeletionOf(name), Integer.MAX_VALUE));
-        }
-        return command.setRecordsClaims(image.supports(FeatureLevel.THIRD));
+        return CreateTopicCommand.newBuilder()
+                .setLeaderEpoch((int) Math.min(image.events().lastDeletionOf(name), Integer.MAX_VALUE))
+                .setRecordsClaims(true);
     }
 
     /** @throws Refusal if the ranges do not cover every hash exactly once, with one range per partition */

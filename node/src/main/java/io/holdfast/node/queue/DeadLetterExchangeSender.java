@@ -3,7 +3,6 @@ package io.holdfast.node.queue;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Sets;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -182,9 +181,6 @@ final class DeadLetterExchangeSender {
     private int countLeaving(List<Boolean> waits, DeadLetterSource source, GroupRow group) {
         if (!waits.contains(true)) {
             return waits.size();
-        }
-        if (!state.image().supports(FeatureLevel.THIRD)) {
-            return waits.indexOf(true);
         }
         return source.hasForTopic(group.getGroupId()) ? waits.size() : waits.lastIndexOf(false) + 1;
     }

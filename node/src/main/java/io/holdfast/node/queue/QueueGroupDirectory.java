@@ -152,9 +152,6 @@ final class QueueGroupDirectory {
         if (DeadLetterTopics.hasDigest(topic, name)) {
             FeatureLevel.require(state.image(), FeatureLevel.FIFTH, "a group with such a long name and topic");
         }
-        if (config.getFilter().startsWith(HeaderFilter.SQL)) {
-            FeatureLevel.require(state.image(), FeatureLevel.THIRD, "a filter in SQL");
-        }
         if (state.image().groups().of(topic).size() >= GROUPS_PER_TOPIC_MAX
                 && state.image().groups().get(topic, name) == null) {
             throw Refusal.invalid("delete unused groups: topic '" + topic + "' has reached its limit of "
@@ -317,7 +314,7 @@ final class QueueGroupDirectory {
                                 .setDeleteGroup(DeleteGroupCommand.newBuilder()
                                         .setTopic(topic)
                                         .setName(name)
-                                        .setDrains(state.image().supports(FeatureLevel.THIRD)))
+                                        .setDrains(true))
                                 .build())
                 .thenApply(MetadataReply::getGroup);
     }

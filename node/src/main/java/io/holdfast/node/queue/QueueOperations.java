@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryUse;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.queue.MemberSelection;
 import io.holdfast.consensus.queue.NonExpiringLeases;
 import io.holdfast.internal.v1.AcquireRequest;
@@ -173,11 +172,7 @@ public final class QueueOperations implements ReceiveCall.Queues {
                 .setRecordsMax(Math.max(1, request.getRecordsMax()))
                 .setBytesMax(request.getBytesMax() == 0 ? BYTES_DEFAULT : Math.min(request.getBytesMax(), BYTES_MAX))
                 .setLeaseMs(Durations.toMillis(request.getLease()))
-                // An older leader would not keep the order within a run.
-                .setFollowingMax(
-                        node.state().image().supports(FeatureLevel.THIRD)
-                                ? UnsignedInts.min(request.getFollowingMax(), request.getRecordsMax())
-                                : 0)
+                .setFollowingMax(UnsignedInts.min(request.getFollowingMax(), request.getRecordsMax()))
                 .build();
         return polls.poll(context, acquire, group, partitions, until).thenApply(deliveries -> {
             // Each partition returns at least one record, however large.
@@ -296,8 +291,6 @@ public final class QueueOperations implements ReceiveCall.Queues {
     }
 
     private void checkTransactional(SettleRequest request) {
-        FeatureLevel.require(
-                node.state().image(), 2, "a transaction"); // here, because an older leader would ignore the field
         if (request.getSettlementsList().stream().anyMatch(Settlement::hasOffset)) {
             throw Refusal.invalid("settle with lease tokens in a transaction");
         }

@@ -1,14 +1,6 @@
 package io.holdfast.node.queue;
 
-import com.google.common.util.concurrent.Futures;
-import com.google.common.util.concurrent.ListenableFuture;
-import com.google.common.util.concurrent.MoreExecutors;
-import io.grpc.Channel;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.internal.v1.DeadNumbers;
-import io.holdfast.internal.v1.DescribeQueueRequest;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.PlanPartitionRedriveRequest;
 import io.holdfast.internal.v1.PlanPartitionRedriveResponse;
@@ -71,7 +63,9 @@ final class RedriveForecast {
                         context,
                         GroupId.ofPartition(group.getTopicId(), partition),
                         () -> local.planRedrive(request),
-                        leader -> remote(leader, request))
+                        leader -> GrpcFutures.map(
+                                QueueNodeServiceGrpc.newFutureStub(leader).planPartitionRedrive(request),
+                                PlanPartitionRedriveResponse::getStatesList))
                 .thenApply(states -> IntStream.range(0, letters.size())
                         .mapToObj(i -> states.get(i) == RedriveState.REDRIVE_STATE_GONE
                                         && canCopy
@@ -80,45 +74,5 @@ final class RedriveForecast {
                                 : states.get(i))
                         .map(outcome -> Redrive.result(outcome, null))
                         .toList());
-    }
-
-    private static ListenableFuture<List<RedriveState>> remote(Channel leader, PlanPartitionRedriveRequest request) {
-        return Futures.catchingAsync(
-                GrpcFutures.map(
-                        QueueNodeServiceGrpc.newFutureStub(leader).planPartitionRedrive(request),
-                        PlanPartitionRedriveResponse::getStatesList),
-                StatusRuntimeException.class,
-                failure -> failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-                        ? fromNumbers(leader, request)
-                        : Futures.immediateFailedFuture(failure),
-                MoreExecutors.directExecutor());
-    }
-
-    /** A leader of feature level 1 only tells which letters it knows and has redriven. The others count as possible. */
-    private static ListenableFuture<List<RedriveState>> fromNumbers(
-            Channel leader, PlanPartitionRedriveRequest request) {
-        DescribeQueueRequest describe = DescribeQueueRequest.newBuilder()
-                .setGroupId(request.getGroupId())
-                .setPartition(request.getPartition())
-                .build();
-        return Futures.transformAsync(
-                QueueNodeServiceGrpc.newFutureStub(leader).describeQueue(describe),
-                answer -> {
-                    DeadNumbers numbers =
-                            DeadNumbers.parseFrom(answer.getQueue().getDeadLetterState());
-                    return Futures.immediateFuture(request.getDeadLettersList().stream()
-                            .map(letter -> state(numbers, letter.getNumber()))
-                            .toList());
-                },
-                MoreExecutors.directExecutor());
-    }
-
-    private static RedriveState state(DeadNumbers numbers, long number) {
-        if (number < numbers.getFirst() || number >= numbers.getNext()) {
-            return RedriveState.REDRIVE_STATE_UNKNOWN;
-        }
-        return numbers.getRedrivenList().stream().anyMatch(range -> range.getFrom() <= number && number < range.getTo())
-                ? RedriveState.REDRIVE_STATE_ALREADY
-                : RedriveState.REDRIVE_STATE_REDRIVEN;
     }
 }

@@ -2,7 +2,6 @@ package io.holdfast.node.queue;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.ThreadPools;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.queue.MemberCredit;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
@@ -62,9 +61,6 @@ final class SettlementRouter {
         for (int i = 0; i < results.length; i++) {
             try {
                 SettlementRules.check(settlements.get(i));
-                if (settlements.get(i).hasOffset() && !group.getConfig().hasStreamConsumer()) {
-                    FeatureLevel.require(state.image(), FeatureLevel.FOURTH, "a settlement by offset");
-                }
                 read[i] = tokens.read(group, settlements.get(i));
                 if (transaction == null && countsIfExpired(settlements.get(i))) {
                     read[i] = read[i].toBuilder().setEvenIfExpired(true).build();
@@ -96,9 +92,7 @@ final class SettlementRouter {
     }
 
     private boolean countsIfExpired(Settlement settlement) {
-        return settlement.getEvenIfExpired()
-                && settlement.getOutcome() == Outcome.OUTCOME_ACCEPT
-                && state.image().supports(FeatureLevel.THIRD);
+        return settlement.getEvenIfExpired() && settlement.getOutcome() == Outcome.OUTCOME_ACCEPT;
     }
 
     private static SettleResult refused(Throwable failure) {
@@ -129,7 +123,7 @@ final class SettlementRouter {
     /** The credit of a member in a partition that this node leads; null if it can have none. */
     @Nullable
     MemberCredit credit(GroupRow group, int partition, int records) {
-        return records == 0 || !state.image().supports(FeatureLevel.SECOND)
+        return records == 0
                 ? null
                 : new MemberCredit(records, releases -> executor.execute(() -> release(group, partition, releases)));
     }

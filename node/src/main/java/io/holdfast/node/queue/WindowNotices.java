@@ -2,7 +2,6 @@ package io.holdfast.node.queue;
 
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.NoticeSettlementsRequest;
 import io.holdfast.internal.v1.NoticeSettlementsResponse;
@@ -50,13 +49,8 @@ final class WindowNotices {
         return token.size() > MARK_BYTES && token.byteAt(0) == 0;
     }
 
-    /**
-     * Returns the mark for the tokens of a call.
-     *
-     * @throws Refusal if older nodes could get these tokens
-     */
+    /** Returns the mark for the tokens of a call. */
     ByteString register(ReceiveCall call) {
-        FeatureLevel.require(state.image(), FeatureLevel.SECOND, "a window");
         ByteString mark = ByteString.copyFrom(ByteBuffer.allocate(MARK_BYTES)
                 .put((byte) 0)
                 .putInt(state.nodeId())

@@ -21,7 +21,6 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
@@ -146,7 +145,7 @@ public final class Forwarder {
 
     private <Q extends MessageLite, R> CompletableFuture<R> send(
             RequestContext context, String address, MethodDescriptor<Q, R> method, Q request) {
-        if (!state.image().supports(FeatureLevel.SECOND) || !BundledCalls.takes(request)) {
+        if (!BundledCalls.takes(request)) {
             return GrpcFutures.future(
                     ClientCalls.futureUnaryCall(to(context, address).newCall(method, CallOptions.DEFAULT), request));
         }

@@ -10,7 +10,6 @@ import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.schedule.PreparedDecisions;
 import io.holdfast.node.log.AppendValidator;
-import io.holdfast.node.log.PreparedRules;
 import io.holdfast.node.log.ScheduleId;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
@@ -92,7 +91,7 @@ final class DecisionOperations {
     }
 
     private ScheduleId parse(String text) {
-        PreparedRules.checkLevel(node.state().image());
+
         ScheduleId id = ScheduleId.parse(text);
         if (!id.position().isPrepared()) {
             throw Refusal.invalid("cancel record " + id + ", or wait for its time: it is not prepared");

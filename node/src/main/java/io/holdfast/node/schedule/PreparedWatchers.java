@@ -71,7 +71,7 @@ final class PreparedWatchers {
         return request -> {
             String group = request.getProducerGroup();
             try {
-                PreparedRules.checkLevel(state.image());
+
                 PreparedRules.checkGroup(group);
             } catch (Refusal refusal) {
                 stream.fail(refusal);

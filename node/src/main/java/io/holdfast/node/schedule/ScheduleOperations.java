@@ -7,7 +7,6 @@ import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.schedule.SchedulePosition;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.AppendValidator;
-import io.holdfast.node.log.PreparedRules;
 import io.holdfast.node.log.ScheduleId;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
@@ -58,9 +57,6 @@ final class ScheduleOperations {
         @Nullable ScheduleId after = request.getPageToken().isEmpty() ? null : ScheduleId.parse(request.getPageToken());
         if (request.getKind() == ScheduledKind.UNRECOGNIZED) {
             throw Refusal.invalid("choose a kind that this version knows, not " + request.getKindValue());
-        }
-        if (request.getKind() == ScheduledKind.SCHEDULED_KIND_PREPARED) {
-            PreparedRules.checkLevel(node.state().image()); // an older leader would list the other kind
         }
         int most = SchedulePages.most(request.getPageSize());
         TopicRow topic = node.state().topic(request.getTopic(), after == null ? 0 : after.topicId());

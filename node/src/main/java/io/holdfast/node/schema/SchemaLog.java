@@ -1,6 +1,5 @@
 package io.holdfast.node.schema;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.consensus.metadata.TopicRole;
@@ -31,12 +30,11 @@ final class SchemaLog implements SchemaStore.Log {
         this.node = node;
         this.api = api;
         this.metadata = new MetadataRefresh(node.state(), node.metadata(), node.executor());
-        this.topic = new OnDemandTopic(node, SchemaTopic.NAME, SchemaTopic.CONFIG, image -> 1);
+        this.topic = new OnDemandTopic(node, SchemaTopic.NAME, SchemaTopic.CONFIG, 1);
     }
 
     /** The partition for a change. Creates the topic if there is none. */
     CompletableFuture<GroupId> writable() {
-        FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "the schema registry");
         TopicRow known = topic.find();
         return (known == null ? topic.ensure() : CompletableFuture.completedFuture(known)).thenApply(row -> {
             if (!SchemaTopic.isRegistry(row)) {

@@ -1,8 +1,6 @@
 package io.holdfast.node.security;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Users;
 import io.holdfast.internal.v1.DeleteUserCommand;
 import io.holdfast.internal.v1.MetadataCommand;
@@ -26,7 +24,6 @@ public final class UserChanges {
     /** Also the subjects of identity providers. Without the characters that end a cookie, separate a list or are a wildcard. */
     private static final Pattern USER_NAME = Pattern.compile("[a-zA-Z0-9._@:|/+=#'~-]{1,255}");
 
-    private static final int SUBJECTS_LEVEL = 2;
     private static final long NEW = 0;
 
     private final NodeContext node;
@@ -50,13 +47,7 @@ public final class UserChanges {
         }
     }
 
-    private static void checkStorable(MetadataImage image, UserRow user) {
-        if (!NAME.matcher(user.getName()).matches()) {
-            FeatureLevel.require(
-                    image,
-                    SUBJECTS_LEVEL,
-                    "a user name with other characters than a-z A-Z 0-9 . _ - @, or more than 100,");
-        }
+    private static void checkStorable(UserRow user) {
         if (user.getName().contains(":") && user.getCredentialsCount() > 0) {
             throw Refusal.invalid(
                     "use a token, an API key or a certificate: a user with a colon in its name cannot log in"
@@ -66,7 +57,7 @@ public final class UserChanges {
 
     /** Fails with USER_EXISTS if there is a user with this name. */
     CompletableFuture<UserRow> create(RequestContext context, UserRow user) {
-        checkStorable(node.state().image(), user);
+        checkStorable(user);
         return submit(context, putUser(user, NEW), user.getName()).thenApply(reply -> {
             if (reply.getResult() == MetadataResult.METADATA_RESULT_USER_EXISTS) {
                 throw Refusal.of(
@@ -124,7 +115,7 @@ public final class UserChanges {
             }
             UserRow row = before == null ? UserRow.newBuilder().setName(name).build() : before;
             UserRow after = change.apply(row);
-            checkStorable(image, after);
+            checkStorable(after);
             return submit(context, putUser(after, row.getVersion()), name)
                     .thenCompose(reply -> switch (reply.getResult()) {
                         case METADATA_RESULT_VERSION_MISMATCH, METADATA_RESULT_USER_EXISTS ->

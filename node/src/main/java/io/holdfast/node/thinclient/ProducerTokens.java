@@ -3,7 +3,6 @@ package io.holdfast.node.thinclient;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.internal.v1.ProducerToken;
 import io.holdfast.internal.v1.TopicRow;
@@ -57,7 +56,6 @@ final class ProducerTokens {
     }
 
     CompletableFuture<ProducerToken> create(TopicRow topic, long sequence) {
-        FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "the call Produce");
         return log.newProducerId().handle((id, failure) -> {
             if (failure != null) {
                 throw Errors.ofRead(failure);

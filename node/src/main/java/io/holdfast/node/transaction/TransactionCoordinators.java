@@ -5,7 +5,6 @@ import io.grpc.Channel;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.StateKind;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.transaction.coordinator.Participants;
@@ -47,11 +46,10 @@ final class TransactionCoordinators {
                 state, shards, replica -> new TransactionCoordinator(replica, participants, node.executor(), timer));
     }
 
-    /** @throws Refusal if the cluster has no transactions yet, or if the id is not valid */
+    /** @throws Refusal if the node does not know yet whether there are transactions, or if the id is not valid */
     void check(String id) {
-        if (!state.image().supports(FeatureLevel.TRANSACTIONS)) {
+        if (state.image().topic(SystemTopics.TRANSACTIONS) == null) {
             state.checkLoaded();
-            FeatureLevel.require(state.image(), FeatureLevel.TRANSACTIONS, "a transaction");
         }
         if (id.isEmpty() || id.length() > ID_CHARACTERS_MAX) {
             throw Refusal.invalid(

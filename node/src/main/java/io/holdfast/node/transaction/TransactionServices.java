@@ -2,7 +2,6 @@ package io.holdfast.node.transaction;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.TransactionNodeServiceGrpc;
 import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.node.request.ApiService;
@@ -44,12 +43,8 @@ public final class TransactionServices implements AutoCloseable {
                 node.executor(),
                 node.timer());
         forgotten = new ForgottenTransactions(node, coordinators, participants);
-        forgottenTicks = new RepeatedTask(
-                forgotten::tick,
-                () -> node.state().image().supports(FeatureLevel.THIRD),
-                FORGOTTEN_TICK_MS,
-                node.executor(),
-                node.timer());
+        forgottenTicks = new RepeatedTask(forgotten::tick, FORGOTTEN_TICK_MS, node.executor(), node.timer());
+
         MetricRegistry registry = node.metrics().registry();
         registry.register("holdfast.transactions.active", (Gauge<Long>) coordinators::activeCount);
         registry.register(

@@ -43,19 +43,4 @@ class RecordConversionTest {
         assertThat(read.getSubject()).isEmpty();
         assertThat(read.getHeadersList()).containsExactly(invalid);
     }
-
-    @Test
-    void shouldStoreTheSameOnALeaderThatIgnoresTheFields() {
-        Record sent = Record.newBuilder()
-                .setSubject("orders.eu")
-                .setReplyTo("_INBOX.1")
-                .build();
-
-        Record understood = RecordConversion.withSubjectHeaders(sent).toBuilder()
-                .clearSubject()
-                .clearReplyTo()
-                .build();
-
-        assertThat(stored(understood)).isEqualTo(stored(sent));
-    }
 }

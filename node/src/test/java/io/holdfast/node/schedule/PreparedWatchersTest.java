@@ -137,11 +137,4 @@ class PreparedWatchersTest {
         assertThat(client.ended).containsExactly("ERROR_REASON_UNAVAILABLE");
         assertThat(offer()).isFalse();
     }
-
-    @Test
-    void shouldRefuseAWatchBelowItsFeatureLevel() throws IOException {
-        startAt(FeatureLevel.THIRD);
-
-        assertThat(watch().refusal().message()).contains("needs feature level 4");
-    }
 }

@@ -21,12 +21,10 @@ import io.holdfast.node.request.FakeClient;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.v1.AssignedPartition;
 import io.holdfast.v1.FollowResponse;
-import io.holdfast.v1.ProduceRequest;
 import io.holdfast.v1.ReplicaState;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -100,15 +98,5 @@ class RecordCallsTest {
         assertThatThrownBy(() -> passTenTicks(0))
                 .hasMessageContaining("use another node")
                 .matches(why -> RetryRule.isRepeatable((Refusal) why));
-    }
-
-    @Test
-    void shouldRefuseAProducerBelowLevelFour() {
-        ProduceRequest opening = ProduceRequest.newBuilder().setTopic("t").build();
-
-        assertThatThrownBy(new ProduceOperation(node, null, null).run(node.ownRequest(), opening)::join)
-                .cause()
-                .hasMessageContaining("Produce needs feature level 4")
-                .matches(why -> !RetryRule.isRepeatable((Refusal) why));
     }
 }

@@ -2,7 +2,6 @@ package io.holdfast.protocols.jms;
 
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.message.BrokerChannel;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What one connection of JMS has at the broker. On the event loop. Futures complete on any thread, and fail with a {@link Refusal}. */
 public final class JmsSession {
-    private static final int FEATURE_LEVEL = 3;
 
     final CommandConnection connection;
     final GatewayMetrics metrics;
@@ -56,13 +54,8 @@ public final class JmsSession {
             String namespace,
             String clientId,
             Consumer<Refusal> revoked) {
-        Catalog catalog = shared.gateway().catalog();
-        return catalog.supportsNow(connection.context(), FEATURE_LEVEL)
-                .thenCompose(supports -> {
-                    catalog.require(FEATURE_LEVEL, "the use of OpenWire and AMQP 1.0");
-                    return shared.broker()
-                            .open(connection::context, namespace, why -> connection.execute(() -> revoked.accept(why)));
-                })
+        return shared.broker()
+                .open(connection::context, namespace, why -> connection.execute(() -> revoked.accept(why)))
                 .thenApplyAsync(broker -> new JmsSession(connection, shared, broker, clientId), connection.loop());
     }
 

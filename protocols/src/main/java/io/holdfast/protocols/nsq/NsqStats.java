@@ -149,8 +149,7 @@ record NsqStats(
                 .thenApply(ends -> new Messages(
                         true,
                         deferred + sum(ends, PartitionOffset::getOffset),
-                        // An older leader does not count. Too many records are safer for an autoscaler than none.
-                        sum(ends, end -> end.hasRecordsBefore() ? end.getRecordsBefore() : end.getOffset()),
+                        sum(ends, PartitionOffset::getRecordsBefore),
                         deferred));
     }
 

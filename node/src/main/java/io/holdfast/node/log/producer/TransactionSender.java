@@ -40,7 +40,7 @@ public final class TransactionSender {
     /**
      * The future never fails.
      *
-     * @param scheduled the same record with its due time, which needs feature level 3; null if it has none
+     * @param scheduled the same record with its due time; null if it has none
      */
     public CompletableFuture<PublishResult> store(
             TopicRow topic, @Nullable Subject subject, LogRecord record, @Nullable Record scheduled) {

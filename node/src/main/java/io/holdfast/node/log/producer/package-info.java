@@ -3,7 +3,7 @@
  *
  * <p>Each node stores as one producer, however many connections it has. It has one batch in flight for each partition, with a new epoch, so
  * the partition recognizes a repeated batch and refuses a late one. It halves a refused batch until the bad record is alone. The node
- * encodes the batch, and the leader checks it like the batch of a client. Below feature level 3, and for a record above
+ * encodes the batch, and the leader checks it like the batch of a client. For a record above
  * {@code limits.batch-size}, the node sends plain records instead.
  */
 @NullMarked

@@ -3,7 +3,6 @@ package io.holdfast.node.queue.feed;
 import com.google.common.collect.Lists;
 import com.google.protobuf.FieldMask;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.queue.QueuePolicy;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.message.PartitionTerms;
@@ -38,7 +37,6 @@ final class BoundGroups {
 
     /** Checks the terms, and gives an unused group their order. A consumer that joins between the count and the change is ended by its feed. */
     CompletableFuture<?> prepare(RequestContext context, DeclaredQueue queue, PartitionTerms terms) {
-        FeatureLevel.require(state.image(), FeatureLevel.FOURTH, "a consumer of one partition");
         GroupRow group = state.queueGroup(queue.getLogged().getGroupId());
         state.group(group, terms.partition());
         String name = "group '" + group.getName() + "' of topic '" + group.getTopic() + "'";

@@ -74,9 +74,6 @@ final class FeedCoordinator {
 
         /** See {@link Tenure#of}. */
         long tenure();
-
-        /** Whether all nodes do. */
-        boolean knowsFeedTerms();
     }
 
     private final long groupId;

@@ -4,7 +4,6 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.Timer;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.queue.NonExpiringLeases;
 import io.holdfast.consensus.queue.ReplicaQueues;
@@ -156,9 +155,7 @@ final class FeedCoordinators {
     }
 
     CompletableFuture<Long> fenced(long groupId, int partition, Supplier<CompletableFuture<Long>> seek) {
-        return state.image().supports(FeatureLevel.FOURTH)
-                ? coordinator(groupId, partition).fenced(seek)
-                : seek.get();
+        return coordinator(groupId, partition).fenced(seek);
     }
 
     private FeedCoordinator coordinatorFor(String member, long groupId, int partition) {
@@ -274,11 +271,6 @@ final class FeedCoordinators {
         }
 
         @Override
-        public boolean knowsFeedTerms() {
-            return state.image().supports(FeatureLevel.THIRD);
-        }
-
-        @Override
         public CompletableFuture<Void> releaseGone(ReplicaQueues ofPartition) {
             return gone.release(ofPartition);
         }
@@ -303,12 +295,9 @@ final class FeedCoordinators {
                     || !queue.getDeclaration().getAutoDelete()) {
                 return CompletableFuture.completedFuture(null);
             }
-            CompletableFuture<Boolean> isUnused = FutureFailures.caught(() -> state.image()
-                            .supports(FeatureLevel.THIRD)
-                    ? coordinator
-                            .usage()
-                            .seal(SealQueueRequest.newBuilder().setUnusedMs(0).build())
-                    : coordinator.usage().counts(false).thenApply(counts -> counts.getConsumers() == 0));
+            CompletableFuture<Boolean> isUnused = FutureFailures.caught(() -> coordinator
+                    .usage()
+                    .seal(SealQueueRequest.newBuilder().setUnusedMs(0).build()));
             return isUnused.thenComposeAsync(this::deleteIf, node.executor()).exceptionally(failure -> {
                 LOG.debug("could not report the last consumer of {} yet", first.getTopic(), failure);
                 reportAgainLater.run();

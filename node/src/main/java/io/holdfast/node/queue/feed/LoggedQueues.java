@@ -4,7 +4,6 @@ import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.QueueGroups;
 import io.holdfast.consensus.queue.MemberSelection;
@@ -213,7 +212,7 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
     /** Seals the queue if it has not been used for so long. Completes with the time that it has left, which is positive if it stays. */
     public CompletableFuture<Duration> expire(DeclaredQueue queue, Duration after) {
         return unusedFor(queue).thenCompose(unused -> {
-            if (unused.compareTo(after) < 0 || !state.image().supports(FeatureLevel.THIRD)) {
+            if (unused.compareTo(after) < 0) {
                 return CompletableFuture.completedFuture(after.minus(unused));
             }
             return seal(queue, SealQueueRequest.newBuilder().setUnusedMs(after.toMillis()))
@@ -241,9 +240,6 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
             return CompletableFuture.failedFuture(
                     Refusal.invalid("stop the publishers, and delete the queue without if-empty: its topic has"
                             + " several partitions, so a message could arrive between the check and the deletion"));
-        }
-        if (!image.supports(FeatureLevel.THIRD)) {
-            return holdIfEmpty(queue);
         }
         SealQueueRequest.Builder request = SealQueueRequest.newBuilder().setIfEmpty(isEmpty);
         if (isUnused) {

@@ -50,8 +50,7 @@ final class StickyFeeds {
         }
         QueueOrder order = node.group().getConfig().getOrder();
         return order == QueueOrder.QUEUE_ORDER_STICKY
-                || (!QueuePolicy.keepsOrder(order)
-                        && (hasSticky || (hasMessageGroup(records) && node.knowsFeedTerms())));
+                || (!QueuePolicy.keepsOrder(order) && (hasSticky || hasMessageGroup(records)));
     }
 
     private static boolean hasMessageGroup(List<LeasedRecord> records) {

@@ -3,7 +3,6 @@ package io.holdfast.node.queue.snapshot;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.GroupSnapshots;
 import io.holdfast.internal.v1.GroupSnapshotCommand;
 import io.holdfast.internal.v1.GroupSnapshotRow;
@@ -78,7 +77,6 @@ final class SnapshotDirectory {
             GroupSnapshot.Builder wanted,
             int partitions,
             LongFunction<CompletableFuture<?>> save) {
-        FeatureLevel.require(state.image(), FeatureLevel.SECOND, "a snapshot");
         SnapshotConfigs.checkName(wanted.getName());
         long nowMs = WallClock.millis();
         GroupSnapshot snapshot = wanted.setTopic(topic.getName())

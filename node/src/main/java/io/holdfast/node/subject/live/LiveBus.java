@@ -137,10 +137,7 @@ public final class LiveBus {
         return peers.announced();
     }
 
-    /**
-     * Completes when the nodes that keep up have delivered the messages so far, and after 1 s at the latest. It never fails. Nodes below feature
-     * level 3 answer only with their next heartbeat.
-     */
+    /** Completes when the nodes that keep up have delivered the messages so far, and after 1 s at the latest. It never fails. */
     public CompletableFuture<Void> delivered() {
         return peers.delivered();
     }
@@ -172,17 +169,6 @@ public final class LiveBus {
         return budget.open(discard);
     }
 
-    /** A bus has one tap at most. */
-    public void tap(LiveTap tap) {
-        dispatcher.tap = tap;
-    }
-
-    /** Whether the tap may want any message now. */
-    public boolean isTapped() {
-        LiveTap tap = dispatcher.tap;
-        return tap != null && tap.isListening();
-    }
-
     /** Whether a subscription on any node matches the subject. */
     public boolean hasSubscriber(Subject subject) {
         return dispatcher.targets.anyOverlaps(SubjectFilter.of(subject), interest -> true);
@@ -195,7 +181,7 @@ public final class LiveBus {
 
     /** Whether any node wants records from a topic that lists this filter. It visits all filters with the same first token. */
     public boolean wantsListed(SubjectFilter listed) {
-        return isTapped() || dispatcher.targets.anyOverlaps(listed, interest -> interest.accepts(Origin.LOG));
+        return dispatcher.targets.anyOverlaps(listed, interest -> interest.accepts(Origin.LOG));
     }
 
     /** Whether any node wants the records whose subject is this name of their topic. */

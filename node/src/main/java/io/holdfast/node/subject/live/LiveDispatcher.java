@@ -28,7 +28,6 @@ final class LiveDispatcher {
 
     final TargetTable targets = new TargetTable();
     final List<LogListener> logListeners = new CopyOnWriteArrayList<>();
-    volatile @Nullable LiveTap tap;
 
     private final LivePeers peers;
     private final LiveMetrics metrics;
@@ -73,8 +72,8 @@ final class LiveDispatcher {
             delivery.toPeer(wantingEverything.get(i));
         }
         delivery.toAll(targets.match(message.subject()));
-        LiveTap listening = tap;
-        if (isTaken || (listening != null && listening.isListening() && listening.take(message))) {
+
+        if (isTaken) {
             delivery.taken++;
         }
         boolean needsResponder = delivery.taken == 0

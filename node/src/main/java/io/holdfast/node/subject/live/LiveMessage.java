@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param record its headers do not repeat the subject and {@code replyTo}
  * @param home the topic that stores it; null if there is none, or the router has not looked yet
- * @param place in its home; null unless it was stored before it was delivered. Nodes below feature level 3 cannot read it
+ * @param place in its home; null unless it was stored before it was delivered
  */
 public record LiveMessage(
         Subject subject,

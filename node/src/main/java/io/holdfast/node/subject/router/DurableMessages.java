@@ -1,7 +1,6 @@
 package io.holdfast.node.subject.router;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.stream.StreamRefusals;
 import io.holdfast.internal.v1.ConnectionEpoch;
 import io.holdfast.internal.v1.TopicRow;
@@ -118,18 +117,14 @@ public final class DurableMessages {
     }
 
     private LiveMessage placed(LiveMessage live, TopicRow topic, PublishResult result) {
-        return result.hasOffset() && isLevel3()
+        return result.hasOffset()
                 ? live.at(new RecordLocation(topic.getTopicId(), result.getPartition(), result.getOffset()))
                 : live;
     }
 
     /** Completes when the live messages so far have reached the subscribers of other nodes. Never fails. */
     public CompletableFuture<Void> delivered() {
-        return isLevel3() ? router.bus.delivered() : CompletableFuture.completedFuture(null);
-    }
-
-    private boolean isLevel3() {
-        return router.node.state().image().supports(FeatureLevel.THIRD);
+        return router.bus.delivered();
     }
 
     /** As {@link OrderedStore#store}, but the caller has its own way to store and deliver the message. Only its memory is counted here. */

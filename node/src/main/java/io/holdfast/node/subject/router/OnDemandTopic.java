@@ -1,7 +1,6 @@
 package io.holdfast.node.subject.router;
 
 import io.holdfast.consensus.SharedCall;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.CreateTopicCommand;
 import io.holdfast.internal.v1.TopicRow;
@@ -11,35 +10,29 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.v1.TopicConfig;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A topic that its first use creates, from feature level 2 on. Any thread; no method blocks. */
+/** A topic that its first use creates. Any thread; no method blocks. */
 public final class OnDemandTopic {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeContext node;
     private final String name;
     private final TopicConfig config;
-    private final ToIntFunction<MetadataImage> partitionCount;
+    private final int partitions;
     private final SharedCall<TopicRow> creations = new SharedCall<>(() -> GrpcFutures.outsideRequest(this::create));
     private volatile long ensuredId;
 
-    /** For MQTT's messages. Older nodes look for retained messages only in the first partition. */
+    /** For MQTT's messages. */
     public OnDemandTopic(NodeContext node, String name, TopicConfig config) {
-        this(
-                node,
-                name,
-                config,
-                image -> image.supports(FeatureLevel.THIRD) ? node.config().sessionMessagePartitions() : 1);
+        this(node, name, config, node.config().sessionMessagePartitions());
     }
 
-    public OnDemandTopic(
-            NodeContext node, String name, TopicConfig config, ToIntFunction<MetadataImage> partitionCount) {
+    public OnDemandTopic(NodeContext node, String name, TopicConfig config, int partitions) {
         this.node = node;
         this.name = name;
         this.config = config;
-        this.partitionCount = partitionCount;
+        this.partitions = partitions;
     }
 
     /** Null if this node does not know the topic. */
@@ -66,8 +59,7 @@ public final class OnDemandTopic {
     }
 
     private CreateTopicCommand plan(MetadataImage image) {
-        FeatureLevel.require(image, FeatureLevel.SECOND, "the topic " + name);
-        int partitions = partitionCount.applyAsInt(image);
+
         return TopicPlan.planOwn(image, node.metadata().voters(), node.state(), name, partitions, 0, partitions)
                 .toBuilder()
                 .setConfig(config)

@@ -27,9 +27,9 @@ final class WantedTopics implements LogListener {
     private volatile Answers answers;
 
     /** The answers for one state of the topics, by the id of the topic. */
-    private record Answers(MetadataImage image, SubjectHomes homes, boolean isTapped, Map<Long, Answer> byTopic) {
-        Answers(MetadataImage image, boolean isTapped) {
-            this(image, image.homes(), isTapped, new ConcurrentHashMap<>());
+    private record Answers(MetadataImage image, SubjectHomes homes, Map<Long, Answer> byTopic) {
+        Answers(MetadataImage image) {
+            this(image, image.homes(), new ConcurrentHashMap<>());
         }
     }
 
@@ -39,7 +39,7 @@ final class WantedTopics implements LogListener {
         this.images = images;
         this.bus = bus;
         this.nanos = nanos;
-        this.answers = new Answers(images.get(), bus.isTapped());
+        this.answers = new Answers(images.get());
     }
 
     boolean isWanted(long topicId) {
@@ -55,9 +55,9 @@ final class WantedTopics implements LogListener {
     private Answers current() {
         Answers known = answers;
         MetadataImage image = images.get();
-        boolean isTapped = bus.isTapped();
-        if (known.homes != image.homes() || known.isTapped != isTapped) {
-            known = new Answers(image, isTapped);
+
+        if (known.homes != image.homes()) {
+            known = new Answers(image);
             answers = known;
         }
         return known;
@@ -79,7 +79,7 @@ final class WantedTopics implements LogListener {
     public void wanted(SubjectFilter filter, boolean coversNames) {
         Answers known = answers;
         if (coversNames && !filter.isExact()) {
-            answers = new Answers(images.get(), bus.isTapped());
+            answers = new Answers(images.get());
             return;
         }
         for (SubjectHomes.Home home : known.homes.overlapping(filter)) {

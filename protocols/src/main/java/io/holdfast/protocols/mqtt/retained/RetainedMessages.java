@@ -4,7 +4,6 @@ import com.google.common.hash.Hashing;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryUse;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.ReadRetainedRequest;
 import io.holdfast.internal.v1.RetainChange;
 import io.holdfast.internal.v1.RetainResult;
@@ -134,11 +133,8 @@ public final class RetainedMessages {
         undelivered.add(subject, delivered);
     }
 
-    /** Undoes a recent {@link #retain}, unless the subject has a later message. Does nothing below feature level 3. */
+    /** Undoes a recent {@link #retain}, unless the subject has a later message. */
     public CompletableFuture<Void> withdraw(Subject subject, Turn turn) {
-        if (!node.state().image().supports(FeatureLevel.THIRD)) {
-            return CompletableFuture.completedFuture(null);
-        }
         undelivered.withdraw(writer(turn).build());
         return change(RetainChange.newBuilder()
                         .setSubject(subject.toString())

@@ -1,7 +1,6 @@
 package io.holdfast.protocols.mqtt.retained;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.FoundRetained;
 import io.holdfast.internal.v1.ReadRetainedRequest;
 import io.holdfast.internal.v1.ReadRetainedResponse;
@@ -172,10 +171,6 @@ final class RetainedOperations {
             throw Refusal.invalid("restore at most " + MESSAGES_MAX + " retained messages at a time");
         }
         node.state().checkLoaded();
-        FeatureLevel.require(node.state().image(), FeatureLevel.SECOND, "a retained message");
-        if (request.getReplace()) {
-            FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "the replacement of a retained message");
-        }
         List<RetainChange> changes = request.getMessagesList().stream()
                 .map(message -> toChange(message, request.getReplace()))
                 .toList();

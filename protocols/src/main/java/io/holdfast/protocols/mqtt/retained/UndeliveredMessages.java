@@ -1,7 +1,6 @@
 package io.holdfast.protocols.mqtt.retained;
 
 import com.google.common.cache.CacheBuilder;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.AwaitDeliveryRequest;
 import io.holdfast.internal.v1.AwaitDeliveryResponse;
 import io.holdfast.internal.v1.RetainWriter;
@@ -67,7 +66,7 @@ final class UndeliveredMessages {
                 .filter(one -> one.retainedMs() > sinceMs)
                 .forEach(one -> recent.addSubjects(one.subject().toString()).addWriters(one.writer()));
         AwaitDeliveryRequest request = recent.build();
-        if (request.getSubjectsCount() == 0 || !node.state().image().supports(FeatureLevel.THIRD)) {
+        if (request.getSubjectsCount() == 0) {
             return CompletableFuture.completedFuture(Set.of());
         }
         return node.forwarder()

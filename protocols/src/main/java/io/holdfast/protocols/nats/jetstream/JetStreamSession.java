@@ -183,15 +183,8 @@ public final class JetStreamSession {
                 CompletableFuture.allOf(synced(), router.kept().stored());
         return reply(
                 ClientSocket.JSON_COPIES,
-                context -> earlier.thenCompose(ok -> jetStream.catalog.supportsNow(context, JetStream.FEATURE_LEVEL))
-                        .thenComposeAsync(
-                                isEnabled -> {
-                                    if (!isEnabled) {
-                                        throw new ApiError(503, 10076, "jetstream not enabled");
-                                    }
-                                    return operation.run.apply(context, ApiJson.parse(body));
-                                },
-                                connection.loop())
+                context -> earlier.thenComposeAsync(
+                                ok -> operation.run.apply(context, ApiJson.parse(body)), connection.loop())
                         .thenApply(typed),
                 failure -> {
                     jetStream.errors.incrementAndGet();

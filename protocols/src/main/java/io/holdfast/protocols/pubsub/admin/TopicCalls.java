@@ -10,7 +10,6 @@ import com.google.pubsub.v1.ListTopicsResponse;
 import com.google.pubsub.v1.PublisherGrpc;
 import com.google.pubsub.v1.Topic;
 import com.google.pubsub.v1.UpdateTopicRequest;
-import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.request.ApiService;
@@ -29,6 +28,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Creates, shows, changes and deletes the topics of Pub/Sub. Any thread. */
 public final class TopicCalls {
+    /** The 10 MiB of messages that a publish of Pub/Sub can have, with their encoding. */
+    private static final int BATCH_BYTES_MAX = 11 << 20;
+
     private final GatewayOperations operations;
     private final GatewayProjects projects;
     private final ResourceLookup resources;
@@ -52,7 +54,7 @@ public final class TopicCalls {
     private CompletableFuture<Topic> create(RequestContext context, Topic topic) {
         ResourceName name = ResourceName.parseNew(ResourceName.Kind.TOPIC, topic.getName());
         CreateTopicRequest.Builder create = CreateTopicRequest.newBuilder();
-        create.getConfigBuilder().setMaxMessageBytes(Limits.SECOND_LEVEL_BATCH_BYTES);
+        create.getConfigBuilder().setMaxMessageBytes(BATCH_BYTES_MAX);
         create.getEntryBuilder().setProject(name.project()).setId(name.id());
         TopicFields.read(topic, TopicFields.MUTABLE, create.getConfigBuilder(), create.getEntryBuilder());
         return resources

@@ -1,7 +1,6 @@
 package io.holdfast.protocols.pubsub.resource;
 
 import io.grpc.Status;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.request.RequestContext;
@@ -52,9 +51,9 @@ public final class ResourceLookup {
         return current().thenCompose(ok -> subscription(context, name));
     }
 
-    /** Completes when this node knows all earlier changes. Fails below the feature level that Pub/Sub needs. */
+    /** Completes when this node knows all earlier changes. */
     public CompletableFuture<Void> current() {
-        return catalog.refreshed().thenRunAsync(() -> catalog.require(FeatureLevel.SECOND, "Google Pub/Sub"), executor);
+        return catalog.refreshed().thenRunAsync(() -> {}, executor);
     }
 
     /** @throws io.holdfast.consensus.Refusal FAILED_PRECONDITION if the subscription is detached */
@@ -78,7 +77,7 @@ public final class ResourceLookup {
         try {
             ResourceName name = ResourceName.parse(kind, text);
             T known = lookup.find(name);
-            if (known != null && catalog.supports(FeatureLevel.SECOND)) {
+            if (known != null) {
                 return CompletableFuture.completedFuture(known);
             }
             return current().thenApply(ok -> {

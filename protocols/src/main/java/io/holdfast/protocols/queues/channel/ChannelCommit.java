@@ -1,7 +1,6 @@
 package io.holdfast.protocols.queues.channel;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.log.producer.TransactionSender;
 import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.peer.GrpcFutures;
@@ -17,8 +16,7 @@ import java.util.function.Predicate;
 
 /**
  * Commits one transaction of an AMQP or STOMP channel. Logged queues take part in a transaction. Destinations in memory get their copies
- * after the decision. Below feature level 3, a transaction cannot schedule records, so delayed copies are stored just before its decision.
- * One step follows the other.
+ * after the decision.  One step follows the other.
  */
 final class ChannelCommit {
     /** About the heap that the objects of a copy take. */
@@ -66,26 +64,20 @@ final class ChannelCommit {
     CompletableFuture<List<PublishOutcome>> run() {
         // A single record is stored or not, without a transaction.
         boolean needsTransaction = records > 1 || ChannelConsumers.hasLogged(accepted);
-        CompletableFuture<Void> decided = needsTransaction
-                ? parts.transactions().run(this::write)
-                : storeOutside(MessageCopy.Logged.class::isInstance);
+        CompletableFuture<Void> decided =
+                needsTransaction ? parts.transactions().run(this::write) : storeOutside();
         return decided.thenCompose(ok -> send(copy -> !(copy instanceof MessageCopy.Logged)))
                 .thenApply(ok -> List.copyOf(outcomes));
     }
 
     private CompletableFuture<Void> write(TransactionRef transaction) {
         TransactionSender sender = new TransactionSender(parts.router().producer(), transaction);
-        boolean canSchedule = parts.node().state().image().supports(FeatureLevel.THIRD);
+
         // Delayed copies come last, because a batch has only one kind.
-        CompletableFuture<Void> written = CompletableFuture.allOf(
+        return CompletableFuture.allOf(
                 storeInside(sender, copy -> !isDelayed(copy)),
-                storeInside(sender, copy -> canSchedule && isDelayed(copy)),
+                storeInside(sender, ChannelCommit::isDelayed),
                 ChannelConsumers.acceptIn(transaction, accepted));
-        return canSchedule
-                ? written
-                : written.thenComposeAsync(
-                        ok -> storeOutside(ChannelCommit::isDelayed),
-                        parts.node().executor());
     }
 
     private CompletableFuture<?> storeInside(TransactionSender sender, Predicate<MessageCopy> which) {
@@ -114,8 +106,8 @@ final class ChannelCommit {
         note(message, outcome);
     }
 
-    private CompletableFuture<Void> storeOutside(Predicate<MessageCopy> which) {
-        return send(which)
+    private CompletableFuture<Void> storeOutside() {
+        return send(MessageCopy.Logged.class::isInstance)
                 .thenAccept(all -> all.stream()
                         .reduce(PublishOutcome.GONE, PublishOutcome::and)
                         .checkNotLost());

@@ -2,7 +2,6 @@ package io.holdfast.protocols.queues.channel;
 
 import com.google.common.primitives.Ints;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.message.BrokerChannel;
 import io.holdfast.node.message.BrokerChannel.GetResult;
 import io.holdfast.node.message.BrowsedPage;
@@ -58,7 +57,7 @@ final class ChannelConsumers implements OpenCall {
     }
 
     CompletableFuture<QueueConsumer> consume(String queue, ConsumerOptions asked, MessageReceiver receiver) {
-        ConsumerOptions options = asked.effective(all.node.state().image().supports(FeatureLevel.FOURTH));
+        ConsumerOptions options = asked.effective();
         RequestContext context = contexts.get();
         CompletableFuture<SourceQueue> found = find(context, queue)
                 .thenCompose(source ->
@@ -166,11 +165,11 @@ final class ChannelConsumers implements OpenCall {
     }
 
     CompletableFuture<?> checkMayBrowse(String queue) {
-        return findToBrowse(contexts.get(), queue);
+        return find(contexts.get(), queue);
     }
 
     CompletableFuture<BrowsedPage> browse(RequestContext context, String queue, String token, int messagesMax) {
-        return findToBrowse(context, queue)
+        return find(context, queue)
                 .thenCompose(source -> all.browse(context, source.queue(), token, messagesMax)
                         .thenApply(page -> new BrowsedPage(
                                 page.messages().stream()
@@ -179,13 +178,6 @@ final class ChannelConsumers implements OpenCall {
                                                 one.deliveryCount()))
                                         .toList(),
                                 page.next())));
-    }
-
-    private CompletableFuture<SourceQueue> findToBrowse(RequestContext context, String queue) {
-        return find(context, queue).thenApply(source -> {
-            FeatureLevel.require(all.node.state().image(), FeatureLevel.THIRD, "a browser");
-            return source;
-        });
     }
 
     private CompletableFuture<SourceQueue> find(RequestContext context, String name) {

@@ -89,18 +89,11 @@ public final class CopySender {
             CompletableFuture<PublishOutcome> outcome,
             boolean isOutcomeQuick) {
         return DONE.thenCompose(ok -> plan.get())
-                .thenCompose(copies -> new PendingSend(copies, sendId, outcome, true, isOutcomeQuick).proceed())
+                .thenCompose(copies -> new PendingSend(copies, sendId, outcome, isOutcomeQuick).proceed())
                 .exceptionally(failure -> {
                     outcome.completeExceptionally(failure);
                     return null;
                 });
-    }
-
-    /** For a publisher that cannot wait: without memory, a copy fails. The future never does. */
-    public CompletableFuture<PublishOutcome> sendAtOnce(List<MessageCopy> copies) {
-        CompletableFuture<PublishOutcome> outcome = new CompletableFuture<>();
-        new PendingSend(copies, null, outcome, false, false).proceed();
-        return outcome;
     }
 
     /** See {@link BrokerChannel#pause}. */
@@ -123,7 +116,7 @@ public final class CopySender {
         private final List<MessageCopy> copies;
         private final @Nullable String sendId;
         private final CompletableFuture<PublishOutcome> outcome;
-        private final boolean mayWait;
+
         private final boolean isOutcomeQuick;
         private final CompletableFuture<Void> begun = new CompletableFuture<>();
 
@@ -138,12 +131,11 @@ public final class CopySender {
                 List<MessageCopy> copies,
                 @Nullable String sendId,
                 CompletableFuture<PublishOutcome> outcome,
-                boolean mayWait,
                 boolean isOutcomeQuick) {
             this.copies = copies;
             this.sendId = sendId;
             this.outcome = outcome;
-            this.mayWait = mayWait;
+
             this.isOutcomeQuick = isOutcomeQuick;
             open = copies.size() + 1;
         }
@@ -154,7 +146,7 @@ public final class CopySender {
                 try {
                     begin(copy);
                 } catch (Refusal refusal) {
-                    if (mayWait && lacksMemory(refusal)) {
+                    if (lacksMemory(refusal)) {
                         beginLater(copy);
                         return begun;
                     }

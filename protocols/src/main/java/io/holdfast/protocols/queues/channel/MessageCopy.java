@@ -80,7 +80,7 @@ public sealed interface MessageCopy {
             boolean isQueued = image.namespaces().isQueue(topic.getName())
                     || topic.getName().equals(FallbackTopic.NAME);
             return (isQueued
-                            ? MessageLimits.ofQueued(image, topic.getConfig(), limits)
+                            ? MessageLimits.ofQueued(topic.getConfig(), limits)
                             : MessageLimits.of(topic.getConfig(), limits))
                     .recordBytes();
         }

@@ -1,7 +1,6 @@
 package io.holdfast.protocols.queues.channel;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.log.MessageLimits;
@@ -104,7 +103,7 @@ final class PublishValidator {
         CopyRouter.Routed made = parts.copies().make(message, route);
         List<MessageCopy> copies = made.copies();
         String id = message.dedupId();
-        if (id != null && parts.node().state().image().supports(FeatureLevel.FOURTH)) { // for ids in transactions
+        if (id != null) {
             copies.replaceAll(copy -> copy instanceof MessageCopy.Logged queued ? queued.withId(id) : copy);
         }
         // A client that has not named the exchange of subjects itself is not refused for the subject.
@@ -128,8 +127,8 @@ final class PublishValidator {
     private void checkSize(LogRecord record, List<MessageCopy> copies) {
         Limits limits = parts.node().config().limits();
         MetadataImage image = parts.node().state().image();
-        int bytesMax = MessageLimits.ofQueued(image, TopicConfig.getDefaultInstance(), limits)
-                .recordBytes();
+        int bytesMax =
+                MessageLimits.ofQueued(TopicConfig.getDefaultInstance(), limits).recordBytes();
         long bytes = record.sizeInBytes();
         if (copies.isEmpty()) {
             checkSize(bytes, bytesMax, null);

@@ -22,8 +22,8 @@
  * live message to an inbox.
  *
  * <p>A commit borrows a transactional id of its node, {@code __holdfast-broker-N@NODE-PROCESS}, because channels are too short-lived for ids of
- * their own. A commit with a single record needs none. Delayed copies are staged in the transaction. Below feature level 3, they are stored
- * just before the decision. Temporary queues and live subscribers follow the decision.
+ * their own. A commit with a single record needs none. Delayed copies are staged in the transaction.
+ * Temporary queues and live subscribers follow the decision.
  */
 @NullMarked
 package io.holdfast.protocols.queues.channel;

@@ -36,7 +36,6 @@ final class NamespaceChanges {
         access.check(context, "DeclareNamespace", List.of(Need.cluster(ACTION_CREATE), all(ACTION_CREATE, name)));
         TopologyLimits.checkName("name of the namespace", name);
         return changes.run(context, image -> {
-            TopologyLookups.checkLevel(image);
             if (image.namespaces().get(name) != null) {
                 return TopologyStep.unchanged();
             }
@@ -57,7 +56,6 @@ final class NamespaceChanges {
             throw Refusal.invalid("name another namespace: '/' cannot be deleted");
         }
         return changes.run(context, image -> {
-            TopologyLookups.checkLevel(image);
             Namespace namespace = image.namespaces().get(name);
             if (namespace == null) {
                 return TopologyStep.unchanged();
@@ -68,8 +66,7 @@ final class NamespaceChanges {
                     .toList();
             return logged.isEmpty()
                     ? TopologyStep.change(TopologyChanges.in(name).setDeleteNamespace(true))
-                    : new TopologyStep.First<>(
-                            QueueRemoval.command(image, logged).build());
+                    : new TopologyStep.First<>(QueueRemoval.command(logged).build());
         });
     }
 

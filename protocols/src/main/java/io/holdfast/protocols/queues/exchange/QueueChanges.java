@@ -7,7 +7,6 @@ import static io.holdfast.v1.Action.ACTION_DESCRIBE;
 
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.node.message.QueueReader;
 import io.holdfast.node.message.QueueSettings;
@@ -123,7 +122,7 @@ final class QueueChanges {
         String deadLetters = QueueSettings.of(queue).deadLetterExchange();
         boolean needsOwner = QueueOwners.isPrivate(queue)
                 || (deadLetters != null && ExchangeAccess.isOfSubjects(queue.getNamespace(), deadLetters));
-        return namesOwner || (needsOwner && node.state().image().supports(FeatureLevel.THIRD))
+        return namesOwner || needsOwner
                 ? QueueOwners.withOwner(queue, context.principal().name())
                 : queue;
     }
@@ -246,7 +245,7 @@ final class QueueChanges {
                     .thenCompose(ok -> changes.run(
                             context,
                             image -> image.namespaces().has(queue)
-                                    ? TopologyStep.change(QueueRemoval.command(image, List.of(queue)))
+                                    ? TopologyStep.change(QueueRemoval.command(List.of(queue)))
                                     : TopologyStep.unchanged()))
                     .thenApply(isChanged -> counts.getReady());
         });
@@ -254,12 +253,12 @@ final class QueueChanges {
 
     /** Checks the conditions again, in one step with the end of the queue. */
     private CompletableFuture<Void> close(RequestContext context, DeclaredQueue queue, Conditions conditions) {
-        boolean ifUnused = conditions.ifUnused && node.state().image().supports(FeatureLevel.THIRD);
-        if (!ifUnused && !conditions.ifEmpty) {
+
+        if (!conditions.ifUnused && !conditions.ifEmpty) {
             return CompletableFuture.completedFuture(null);
         }
         return reader(queue)
-                .closeIf(context, queue, ifUnused, conditions.ifEmpty)
+                .closeIf(context, queue, conditions.ifUnused, conditions.ifEmpty)
                 .thenAccept(isClosed -> {
                     if (!isClosed) {
                         throw conditions.ifEmpty ? hasMessages(queue) : hasConsumers(queue);

@@ -5,7 +5,6 @@ import static io.holdfast.v1.Action.ACTION_CREATE;
 import static io.holdfast.v1.Action.ACTION_DELETE;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.CreateQueueCommand;
 import io.holdfast.internal.v1.CreateTopicCommand;
@@ -66,7 +65,7 @@ final class QueuePlan implements Function<MetadataImage, TopologyStep<DeclaredQu
         }
         if (existing != null && hosts.hasEnded(existing)) {
             return new TopologyStep.First<>(
-                    QueueRemoval.command(image, List.of(existing)).build());
+                    QueueRemoval.command(List.of(existing)).build());
         }
         if (existing != null) {
             checkEquivalent(image, hosts.usable(existing, connection));
@@ -125,7 +124,7 @@ final class QueuePlan implements Function<MetadataImage, TopologyStep<DeclaredQu
     private CreateQueueCommand logged(MetadataImage image) {
         TopologyLimits.checkRoomForLogged(image);
         String name = DeclaredNames.topic(declaration.getNamespace(), declaration.getName());
-        QueueConfigs configs = configs(image, image.groups().get(name, DeclaredNames.GROUP));
+        QueueConfigs configs = configs(image.groups().get(name, DeclaredNames.GROUP));
         TopicRow topic = image.topic(name);
         LoggedPlace.Builder place = LoggedPlace.newBuilder()
                 .setTopic(name)
@@ -152,9 +151,8 @@ final class QueuePlan implements Function<MetadataImage, TopologyStep<DeclaredQu
     }
 
     /** @param group null for a new one. One that exists, as in a restore, keeps its rules */
-    private QueueConfigs configs(MetadataImage image, @Nullable GroupRow group) {
-        boolean hasQuorumRules = settings.isQuorum()
-                && (group == null ? image.supports(FeatureLevel.THIRD) : QuorumQueues.holdFor(group.getConfig()));
+    private QueueConfigs configs(@Nullable GroupRow group) {
+        boolean hasQuorumRules = settings.isQuorum() && (group == null || QuorumQueues.holdFor(group.getConfig()));
         if (!hasQuorumRules) {
             return QueueConfigs.of(declaration.getNamespace(), declaration.getName(), settings);
         }

@@ -3,8 +3,6 @@ package io.holdfast.protocols.queues.exchange;
 import com.google.common.collect.Lists;
 import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.Timer;
-import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.DeleteQueuesCommand;
 import io.holdfast.internal.v1.QueueName;
 import io.holdfast.internal.v1.TopologyCommand;
@@ -35,9 +33,8 @@ final class QueueRemoval {
     }
 
     /** @param queues of one namespace; at least one */
-    static TopologyCommand.Builder command(MetadataImage image, List<DeclaredQueue> queues) {
-        DeleteQueuesCommand.Builder delete =
-                DeleteQueuesCommand.newBuilder().setDrains(image.supports(FeatureLevel.THIRD));
+    static TopologyCommand.Builder command(List<DeclaredQueue> queues) {
+        DeleteQueuesCommand.Builder delete = DeleteQueuesCommand.newBuilder().setDrains(true);
         queues.forEach(queue -> delete.addQueues(
                 QueueName.newBuilder().setName(queue.getDeclaration().getName()).setQueueId(queue.getQueueId())));
         return TopologyChanges.in(queues.get(0).getDeclaration().getNamespace()).setDeleteQueues(delete);
@@ -66,7 +63,7 @@ final class QueueRemoval {
         return changes.run(
                 node.ownRequest(),
                 image -> queues.stream().anyMatch(image.namespaces()::has)
-                        ? TopologyStep.change(command(image, queues))
+                        ? TopologyStep.change(command(queues))
                         : TopologyStep.unchanged());
     }
 

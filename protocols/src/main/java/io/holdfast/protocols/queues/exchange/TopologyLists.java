@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.StringValue;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.topology.BindingKey;
 import io.holdfast.consensus.topology.Namespace;
@@ -43,7 +42,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Lists AMQP declarations for {@code ExchangeService}. The lists show what the caller may describe, and are empty below feature level 2. A
+ * Lists AMQP declarations for {@code ExchangeService}. The lists show what the caller may describe. A
  * page begins at the key in its token, without visiting earlier rows. Any thread.
  */
 final class TopologyLists {
@@ -187,9 +186,6 @@ final class TopologyLists {
         return current.thenComposeAsync(
                 ok -> {
                     MetadataImage image = node.state().image();
-                    if (!image.supports(FeatureLevel.SECOND)) {
-                        return CompletableFuture.completedFuture(List.of());
-                    }
                     return name.isEmpty()
                             ? CompletableFuture.completedFuture(
                                     image.namespaces().all().values())

@@ -1,7 +1,6 @@
 package io.holdfast.protocols.queues.exchange;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.topology.Namespace;
 import io.holdfast.internal.v1.GroupRow;
@@ -23,12 +22,8 @@ public final class TopologyLookups {
 
     private TopologyLookups() {}
 
-    static void checkLevel(MetadataImage image) {
-        FeatureLevel.require(image, FeatureLevel.SECOND, "the use of exchanges and declared queues");
-    }
-
     static Namespace namespace(MetadataImage image, String name) {
-        checkLevel(image);
+
         Namespace namespace = image.namespaces().get(name);
         if (namespace == null) {
             throw Refusal.of(

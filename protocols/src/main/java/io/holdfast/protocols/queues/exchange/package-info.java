@@ -27,7 +27,7 @@
  *
  * <p>A queue that ends on a condition is sealed first: by {@code if-unused}, {@code if-empty}, {@code x-expires} or auto-delete. Its leader
  * checks the condition and writes the seal to the partition ({@code FeedCoordinator}). A sealed queue confirms no message, consumer or
- * declaration, and any leader completes its deletion. For further partitions, and below feature level 3, {@code if-empty} holds back the
+ * declaration, and any leader completes its deletion. For further partitions, {@code if-empty} holds back the
  * results of appends in memory instead ({@code ClosingPartitions}). A temporary queue ends under its lock.
  *
  * <p>The time of a queue's last use is in the memory of its leader. So a leader counts only the time in which no other node can have

@@ -1,7 +1,6 @@
 package io.holdfast.protocols.queues.relay;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.AwaitRelayRequest;
@@ -92,7 +91,7 @@ final class LogRelay implements AutoCloseable {
 
     /** Completes when the committed records of a partition are in their queues, as far as these have room. */
     CompletableFuture<Void> await(RequestContext context, GroupId partition) {
-        if (!routes.hasBindings() || !node.state().image().supports(FeatureLevel.THIRD)) {
+        if (!routes.hasBindings()) {
             return CompletableFuture.completedFuture(null);
         }
         RequestContext own = node.ownRequest().withDeadline(context.left());

@@ -3,7 +3,6 @@ package io.holdfast.protocols.queues.relay;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.ThreadPools;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.relay.RelayRange;
 import io.holdfast.consensus.relay.ReplicaRelay;
@@ -175,7 +174,7 @@ final class PartitionRelay {
     }
 
     private RelayProgress progress() {
-        if (lagging.isEmpty() || !parts.node().state().image().supports(FeatureLevel.FOURTH)) {
+        if (lagging.isEmpty()) {
             return RelayProgress.getDefaultInstance();
         }
         RelayProgress.Builder progress = RelayProgress.newBuilder().setPassedOffset(main.offset);

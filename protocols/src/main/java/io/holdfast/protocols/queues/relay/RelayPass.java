@@ -3,7 +3,6 @@ package io.holdfast.protocols.queues.relay;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.relay.RelayRange;
@@ -207,10 +206,9 @@ final class RelayPass {
     }
 
     /** Whether a copy that a temporary queue has not stored is not repeated. */
-    private boolean isFinal(MessageCopy copy, PublishOutcome outcome) {
-        // At level 3 a partition stores one cursor, so a new leader would repeat the backlog to all queues.
-        return copy instanceof MessageCopy.Temporary temporary
-                && (!image.supports(FeatureLevel.FOURTH) || temporary.isLastAnswer(outcome));
+    private static boolean isFinal(MessageCopy copy, PublishOutcome outcome) {
+
+        return copy instanceof MessageCopy.Temporary temporary && temporary.isLastAnswer(outcome);
     }
 
     private static String name(MessageCopy copy) {

@@ -54,7 +54,7 @@ final class QueueContents {
      */
     boolean add(BrokerMessage message, Duration delay, boolean isKept, boolean mayExceed, long now) {
         long expiry = expiry(message, now); // it can refuse the message, and so precedes all changes
-        QueuedMessage entry = new QueuedMessage(message, priority(message), memory.mayShare(), isKept);
+        QueuedMessage entry = new QueuedMessage(message, priority(message), isKept);
         boolean mayEvict = dropsOldest && deadLetters.takesEvicted();
         while (!memory.take(entry, mayExceed)) {
             if (memory.neverFits(entry)) {

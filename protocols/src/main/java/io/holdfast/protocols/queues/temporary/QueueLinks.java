@@ -69,8 +69,7 @@ final class QueueLinks extends TemporaryServiceGrpc.TemporaryServiceImplBase imp
 
     private RemoteQueueClient dial(int node) {
         GrpcTransport<UseRequest> transport = new GrpcTransport<>(executor);
-        RemoteQueueClient link =
-                new RemoteQueueClient(node, transport, rows::index, rows::linksShareMessages, memory, executor);
+        RemoteQueueClient link = new RemoteQueueClient(node, transport, rows::index, memory, executor);
         transport.dialOnDemand(
                 () -> channels.apply(node),
                 TemporaryServiceGrpc.getUseMethod(),

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,22 +38,17 @@ final class QueueMemory {
     private final QueueClock clock;
     private final TemporaryMetrics metrics;
     private final FanoutMemory node;
-    private final BooleanSupplier mayShare;
+
     private final Map<List<String>, Tenant> tenants =
             new MapMaker().weakValues().makeMap();
     private final AtomicLong nextWarning = new AtomicLong();
 
-    /** @param mayShare false while links cannot share messages: the copies that they make would have no limit */
-    QueueMemory(
-            TemporaryLimits limits,
-            MemoryShare share,
-            BooleanSupplier mayShare,
-            QueueClock clock,
-            TemporaryMetrics metrics) {
+    QueueMemory(TemporaryLimits limits, MemoryShare share, QueueClock clock, TemporaryMetrics metrics) {
+
         this.limits = limits;
         this.clock = clock;
         this.metrics = metrics;
-        this.mayShare = mayShare;
+
         node = new FanoutMemory(share.limitTo(limits.nodeBytesMax()), clock::now);
         metrics.gauge("bytes", node::used);
     }
@@ -74,16 +68,16 @@ final class QueueMemory {
             bytes.addAndGet(own);
             node.take(own);
             if (entry.isLarge()) {
-                bytes.addAndGet(contents.add(entry.content) ? entry.contentBytes() : 0);
-                node.take(entry.content, entry.contentBytes());
+                bytes.addAndGet(contents.add(entry.message) ? entry.contentBytes() : 0);
+                node.take(entry.message, entry.contentBytes());
             }
         }
 
         void release(QueuedMessage entry) {
             release(entry.isLarge() ? QueuedMessage.MESSAGE_BYTES : entry.bytes);
             if (entry.isLarge()) {
-                bytes.addAndGet(contents.remove(entry.content) ? -entry.contentBytes() : 0);
-                node.release(entry.content, entry.contentBytes());
+                bytes.addAndGet(contents.remove(entry.message) ? -entry.contentBytes() : 0);
+                node.release(entry.message, entry.contentBytes());
             }
         }
 
@@ -103,10 +97,6 @@ final class QueueMemory {
         Share(String namespace, String user, String queue) {
             this.queue = queue;
             tenant = tenants.computeIfAbsent(List.of(namespace, user), first -> new Tenant());
-        }
-
-        boolean mayShare() {
-            return mayShare.getAsBoolean();
         }
 
         /**
@@ -144,7 +134,7 @@ final class QueueMemory {
             if (used == 0) {
                 return entry.bytes <= limits.nodeBytesMax();
             }
-            long added = entry.isLarge() && node.holders(entry.content) > 0 ? QueuedMessage.MESSAGE_BYTES : entry.bytes;
+            long added = entry.isLarge() && node.holders(entry.message) > 0 ? QueuedMessage.MESSAGE_BYTES : entry.bytes;
             long capacity = node.capacity();
             long reserve = capacity / RESERVE_DIVISOR;
             long before = queueBytes.get();

@@ -16,9 +16,6 @@ interface QueueRows {
     /** The metadata index of what {@link #find} sees. */
     long index();
 
-    /** Whether all nodes understand the shared messages of links. */
-    boolean linksShareMessages();
-
     /** Completes when this node has reached the index, or has waited for it too long. */
     CompletableFuture<Void> reach(long index);
 

@@ -27,11 +27,10 @@ final class QueuedMessage {
 
     private static final MessageProperty[] PROPERTIES = MessageProperty.values();
 
+    /** Large entries with the same object here count their content once in the memory of the node. */
     final BrokerMessage message;
     /** What it counts for in the memory of its queue. */
     final long bytes;
-    /** Large entries with the same object here count their content once in the memory of the node. */
-    final Object content;
 
     final int priority;
 
@@ -50,13 +49,12 @@ final class QueuedMessage {
 
     int deliveries;
 
-    QueuedMessage(BrokerMessage message, int priority, boolean mayShare, boolean isKept) {
+    QueuedMessage(BrokerMessage message, int priority, boolean isKept) {
         this.isKept = isKept;
         this.message = message;
         this.priority = priority;
         bytes = bytesOf(message);
         key = MessageGroupOwners.keyOf(header(message, HeaderNames.MESSAGE_GROUP));
-        content = mayShare ? message : this;
     }
 
     /** As a record would have it. */

@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +67,6 @@ final class RemoteQueueClient extends PeerStream<TemporaryCall> {
             int node,
             PeerTransport<UseRequest> transport,
             LongSupplier metadataIndex,
-            BooleanSupplier mayShare,
             MemoryShare memory,
             Executor executor) {
         super(transport, executor, SMALL_BATCH_BYTES, TemporaryCall::getSerializedSize);
@@ -76,8 +74,7 @@ final class RemoteQueueClient extends PeerStream<TemporaryCall> {
         this.transport = transport;
         this.memory = memory;
         this.metadataIndex = metadataIndex;
-        sent = new SentMessages(
-                mayShare, shared -> tell(TemporaryCall.newBuilder().setShared(shared)));
+        sent = new SentMessages(shared -> tell(TemporaryCall.newBuilder().setShared(shared)));
     }
 
     synchronized long newId() {

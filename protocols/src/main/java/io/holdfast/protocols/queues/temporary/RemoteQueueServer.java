@@ -58,7 +58,6 @@ final class RemoteQueueServer extends PeerStream<TemporaryEvent> {
         this.queues = queues;
         this.rows = rows;
         sent = new SentMessages(
-                rows::linksShareMessages,
                 shared -> enqueue(TemporaryEvent.newBuilder().setShared(shared).build()));
     }
 

@@ -5,7 +5,6 @@ import io.holdfast.internal.v1.TemporaryMessage;
 import io.holdfast.node.message.BrokerMessage;
 import java.util.IdentityHashMap;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -15,7 +14,6 @@ import java.util.function.Consumer;
 final class SentMessages {
     private static final Runnable NOTHING = () -> {};
 
-    private final BooleanSupplier mayShare;
     private final Consumer<SharedMessage> link;
 
     // Guarded by this object.
@@ -35,13 +33,13 @@ final class SentMessages {
     }
 
     /** @param link gives an item its place in the link's order. It is called with the lock of this object */
-    SentMessages(BooleanSupplier mayShare, Consumer<SharedMessage> link) {
-        this.mayShare = mayShare;
+    SentMessages(Consumer<SharedMessage> link) {
+
         this.link = link;
     }
 
     Use use(BrokerMessage message) {
-        return QueuedMessage.isLarge(QueuedMessage.bytesOf(message)) && mayShare.getAsBoolean()
+        return QueuedMessage.isLarge(QueuedMessage.bytesOf(message))
                 ? share(message)
                 : new Use(LinkMessages.write(message), NOTHING);
     }

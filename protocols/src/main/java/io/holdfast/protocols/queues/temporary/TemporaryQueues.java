@@ -80,11 +80,8 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
         rows = new TopologyRows(node, topology);
         QueueClock clock = QueueClock.of(node.timer(), executor);
         QueueMemory memory = new QueueMemory(
-                node.config().temporary(),
-                node.memory().share(MemoryUse.TEMPORARY_QUEUES),
-                rows::linksShareMessages,
-                clock,
-                metrics);
+                node.config().temporary(), node.memory().share(MemoryUse.TEMPORARY_QUEUES), clock, metrics);
+
         shared = new QueueContext(clock, memory, deadLetters, metrics);
         own = new LocalTemporaryQueues(rows, shared);
         links = new QueueLinks(
@@ -132,7 +129,7 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
     private CompletableFuture<Added> offer(DeclaredQueue queue, BrokerMessage message, Duration delay) {
         return on(queue, access -> access.add(message, delay)).handle((isStored, failure) -> {
             if (failure == null) {
-                // The nodes of feature level 2 give this answer for a lack of memory too.
+
                 return isStored
                         ? Added.STORED
                         : QueueSettings.rejectsWhenFull(queue.getDeclaration()) ? Added.REFUSED : Added.NO_ROOM;

@@ -1,6 +1,5 @@
 package io.holdfast.protocols.queues.temporary;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.protocols.queues.exchange.Topology;
 import io.holdfast.v1.DeclaredQueue;
@@ -32,11 +31,6 @@ record TopologyRows(NodeContext node, Topology topology) implements QueueRows {
     @Override
     public long index() {
         return node.state().image().version();
-    }
-
-    @Override
-    public boolean linksShareMessages() {
-        return node.state().image().supports(FeatureLevel.THIRD);
     }
 
     @Override

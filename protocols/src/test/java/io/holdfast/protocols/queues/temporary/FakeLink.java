@@ -19,8 +19,7 @@ final class FakeLink {
     private boolean isCut;
 
     FakeLink(FakeNode node) {
-        client = new RemoteQueueClient(
-                1, wire(this::toHost), () -> clientIndex, node::linksShareMessages, clientMemory, work::add);
+        client = new RemoteQueueClient(1, wire(this::toHost), () -> clientIndex, clientMemory, work::add);
         host = new RemoteQueueServer(wire(this::toClient), node.queues, node, work::add);
     }
 

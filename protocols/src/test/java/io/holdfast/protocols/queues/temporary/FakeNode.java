@@ -33,7 +33,6 @@ final class FakeNode implements QueueRows, DeadLetterRoute {
     /** Each as its body, a space, and its cause. */
     final List<String> deadLetters = new ArrayList<>();
 
-    boolean linksShareMessages = true;
     String declarer = "";
     boolean isFailing;
     /** What becomes of dead letters. */
@@ -49,11 +48,7 @@ final class FakeNode implements QueueRows, DeadLetterRoute {
     FakeNode(TemporaryLimits limits) {
         TemporaryMetrics metrics = new TemporaryMetrics(registry);
         context = new QueueContext(
-                clock,
-                new QueueMemory(
-                        limits, MemoryShare.of(limits.nodeBytesMax()), this::linksShareMessages, clock, metrics),
-                this,
-                metrics);
+                clock, new QueueMemory(limits, MemoryShare.of(limits.nodeBytesMax()), clock, metrics), this, metrics);
         queues = new LocalTemporaryQueues(this, context);
     }
 
@@ -112,11 +107,6 @@ final class FakeNode implements QueueRows, DeadLetterRoute {
     @Override
     public @Nullable DeclaredQueue find(String namespace, String name) {
         return rows.get(name);
-    }
-
-    @Override
-    public boolean linksShareMessages() {
-        return linksShareMessages;
     }
 
     @Override

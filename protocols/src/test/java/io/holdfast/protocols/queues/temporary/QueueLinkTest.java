@@ -305,8 +305,7 @@ class QueueLinkTest {
     }
 
     @Test
-    void shouldCopyAMessageForNodesOfAnEarlierLevelAndReleaseItWithTheLink() {
-        node.linksShareMessages = false;
+    void shouldReleaseAMessageWithTheLink() {
         BrokerMessage large = message("x".repeat(100_000));
         Receiver receiver = new Receiver(remote);
 
@@ -315,7 +314,7 @@ class QueueLinkTest {
         link.carry();
 
         assertThat(receiver.messages).extracting(HeldMessage::message).containsExactly(large, large);
-        assertThat(link.clientMemory.used()).isGreaterThan(200_000);
+        assertThat(link.clientMemory.used()).isGreaterThan(100_000);
         link.client.end();
         link.carry();
         receiver.messages.get(0).settle(Verdict.RELEASE);

@@ -16,7 +16,7 @@ class ReadyMessagesTest {
     private final ReadyMessages ready = new ReadyMessages();
 
     private QueuedMessage add(long number, int priority) {
-        QueuedMessage message = new QueuedMessage(BrokerMessage.EMPTY, priority, false, false);
+        QueuedMessage message = new QueuedMessage(BrokerMessage.EMPTY, priority, false);
         message.number = number;
         ready.add(message);
         return message;

@@ -2,7 +2,6 @@ package io.holdfast.node.gateway.kafka.log;
 
 import com.google.common.base.Suppliers;
 import io.holdfast.consensus.WakeUps;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.gateway.kafka.transaction.TransactionCall;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.log.BatchWriter;
@@ -44,7 +43,7 @@ public final class KafkaProduce {
 
     public KafkaProduce(KafkaContext gateway) {
         this.writer = gateway.batches();
-        this.pipelined = new PipelinedBatches(() -> gateway.catalog().supports(FeatureLevel.SECOND));
+        this.pipelined = new PipelinedBatches();
     }
 
     /** Whether {@link #produce} would neither block nor take long. */

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -32,7 +31,6 @@ final class PipelinedBatches {
     /** Runs that were refused and not repeated. Above this number the connection closes, which ends all runs. */
     static final int REFUSED_MAX = 4096;
 
-    private final BooleanSupplier resumesProducers;
     private final Map<Key, Run> runs = new ConcurrentHashMap<>();
     private final AtomicInteger refused = new AtomicInteger();
 
@@ -48,11 +46,6 @@ final class PipelinedBatches {
 
     /** @param last result of the batch that ends before {@code nextSequence} */
     private record Run(int epoch, long firstSequence, long nextSequence, CompletableFuture<Outcome> last) {}
-
-    /** @param resumesProducers whether partitions obey {@link Sequence#getMayResume} */
-    PipelinedBatches(BooleanSupplier resumesProducers) {
-        this.resumesProducers = resumesProducers;
-    }
 
     /**
      * Passes a batch on, unless its run was refused. The result does not complete before that of {@code store}.
@@ -115,7 +108,7 @@ final class PipelinedBatches {
     }
 
     private Outcome askAgainIfUnknown(Outcome result) {
-        return isUnknownProducer(result) && resumesProducers.getAsBoolean()
+        return isUnknownProducer(result)
                 ? refusal(
                         ErrorReason.ERROR_REASON_UNAVAILABLE,
                         "send the batch again, after any earlier ones: the partition does not know the producer")

@@ -3,7 +3,6 @@ package io.holdfast.node.gateway.kafka.topic;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.FieldMask;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
@@ -322,17 +321,7 @@ public final class KafkaConfigs {
                 KafkaTopicSettings.shown(before, gateway.settings().messageBytesMax(before));
         Map<String, @Nullable String> changes = new LinkedHashMap<>();
         resource.configs().forEach(one -> changes.put(one.name(), newValue(one, shown)));
-        TopicConfig after = KafkaTopicSettings.changed(before, changes);
-        if (gateway.catalog().supports(FeatureLevel.SECOND)) {
-            return after;
-        }
-        changes.forEach((name, value) -> {
-            boolean isNew = value != null && !value.equals(shown.get(name)); // tools repeat what they have read
-            if (isNew && !KafkaTopicSettings.worksAtFirstLevel(name, changes.keySet(), after)) {
-                gateway.catalog().require(FeatureLevel.SECOND, "this value of '" + name + "'");
-            }
-        });
-        return KafkaTopicSettings.atFirstLevel(after);
+        return KafkaTopicSettings.changed(before, changes);
     }
 
     /** Null for the default. */

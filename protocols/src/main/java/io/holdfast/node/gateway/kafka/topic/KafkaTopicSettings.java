@@ -113,20 +113,6 @@ final class KafkaTopicSettings {
                 .build();
     }
 
-    /** The part of a configuration that a cluster at feature level 1 stores. */
-    static TopicConfig atFirstLevel(TopicConfig config) {
-        return withoutRecordRules(config).clearKafkaSettings().build();
-    }
-
-    /** Whether a cluster at feature level 1 can obey a new value of a setting, which is one of these changes. */
-    static boolean worksAtFirstLevel(String name, Set<String> changes, TopicConfig after) {
-        if (OF_RETENTION.contains(name)) {
-            return changes.contains(CLEANUP_POLICY)
-                    || !COMPACT.equals(set(after).get(CLEANUP_POLICY));
-        }
-        return name.equals(CLEANUP_POLICY) || (OF_COMPACTION.contains(name) && after.hasCompaction());
-    }
-
     // ---- from fields
 
     private static Map<String, String> ofFields(TopicConfig config) {
@@ -164,8 +150,14 @@ final class KafkaTopicSettings {
 
     /** A value beyond the range of its field becomes the nearest one that keeps Kafka's promise. */
     private static TopicConfig withFields(TopicConfig before, Map<String, String> settings) {
-        TopicConfig.Builder config =
-                withoutRecordRules(before).clearCompaction().clearRetainFor().clearRetainBytes();
+        TopicConfig.Builder config = before.toBuilder()
+                .clearMaxMessageBytes()
+                .clearStampAppendTime()
+                .clearTimestampBeforeMax()
+                .clearTimestampAfterMax()
+                .clearCompaction()
+                .clearRetainFor()
+                .clearRetainBytes();
         List<String> policies = KafkaSetting.items(settings.getOrDefault(CLEANUP_POLICY, DELETE));
         if (policies.contains(DELETE)) {
             limit(settings, RETENTION_MS, MILLIS_MAX)
@@ -180,14 +172,6 @@ final class KafkaTopicSettings {
         limit(settings, BEFORE_MS, MILLIS_MAX).map(Durations::fromMillis).ifPresent(config::setTimestampBeforeMax);
         limit(settings, AFTER_MS, MILLIS_MAX).map(Durations::fromMillis).ifPresent(config::setTimestampAfterMax);
         return config.build();
-    }
-
-    private static TopicConfig.Builder withoutRecordRules(TopicConfig config) {
-        return config.toBuilder()
-                .clearMaxMessageBytes()
-                .clearStampAppendTime()
-                .clearTimestampBeforeMax()
-                .clearTimestampAfterMax();
     }
 
     private static Compaction compaction(Map<String, String> settings) {

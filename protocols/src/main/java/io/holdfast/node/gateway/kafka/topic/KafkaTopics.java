@@ -2,7 +2,6 @@ package io.holdfast.node.gateway.kafka.topic;
 
 import com.google.protobuf.FieldMask;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
@@ -74,22 +73,14 @@ public final class KafkaTopics {
 
     private CompletableFuture<CreateTopicResponse> create(
             RequestContext context, String name, TopicConfig config, boolean validateOnly) {
-        // A topic keeps its partitioner, so an outdated feature level must not choose it.
-        return gateway.catalog()
-                .supportsNow(context, FeatureLevel.SECOND)
-                .thenCompose(isSupported -> operations.call(
-                        context,
-                        TopicServiceGrpc.getCreateTopicMethod(),
-                        CreateTopicRequest.newBuilder()
-                                .setName(name)
-                                .setConfig(
-                                        isSupported
-                                                ? config.toBuilder()
-                                                        .setPartitioner(Partitioner.PARTITIONER_KAFKA)
-                                                        .build()
-                                                : KafkaTopicSettings.atFirstLevel(config))
-                                .setPlanOnly(validateOnly)
-                                .build()));
+        return operations.call(
+                context,
+                TopicServiceGrpc.getCreateTopicMethod(),
+                CreateTopicRequest.newBuilder()
+                        .setName(name)
+                        .setConfig(config.toBuilder().setPartitioner(Partitioner.PARTITIONER_KAFKA))
+                        .setPlanOnly(validateOnly)
+                        .build());
     }
 
     public CompletableFuture<CreateTopicsResponseData> create(RequestContext context, CreateTopicsRequestData request) {

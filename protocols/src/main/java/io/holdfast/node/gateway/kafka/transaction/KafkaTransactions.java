@@ -3,7 +3,6 @@ package io.holdfast.node.gateway.kafka.transaction;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
@@ -49,6 +48,9 @@ public final class KafkaTransactions {
     /** KIP-890: producers announce no partitions, and get a new epoch after each transaction. */
     private static final short TRANSACTION_VERSION = 2;
 
+    /** The same on all nodes and versions, because the features never change. */
+    private static final int FEATURES_EPOCH = 2;
+
     private final GatewayOperations operations;
     private final Catalog catalog;
 
@@ -59,20 +61,19 @@ public final class KafkaTransactions {
 
     /** Adds the feature by which Java's producer chooses its protocol. */
     public ApiVersionsResponseData withFeature(ApiVersionsResponseData versions) {
-        if (catalog.supports(FeatureLevel.TRANSACTIONS)) {
-            String name = "transaction.version";
-            versions.setFinalizedFeaturesEpoch(FeatureLevel.TRANSACTIONS);
-            versions.supportedFeatures()
-                    .add(new SupportedFeatureKey()
-                            .setName(name)
-                            .setMinVersion(TRANSACTION_VERSION)
-                            .setMaxVersion(TRANSACTION_VERSION));
-            versions.finalizedFeatures()
-                    .add(new FinalizedFeatureKey()
-                            .setName(name)
-                            .setMinVersionLevel(TRANSACTION_VERSION)
-                            .setMaxVersionLevel(TRANSACTION_VERSION));
-        }
+
+        String name = "transaction.version";
+        versions.setFinalizedFeaturesEpoch(FEATURES_EPOCH);
+        versions.supportedFeatures()
+                .add(new SupportedFeatureKey()
+                        .setName(name)
+                        .setMinVersion(TRANSACTION_VERSION)
+                        .setMaxVersion(TRANSACTION_VERSION));
+        versions.finalizedFeatures()
+                .add(new FinalizedFeatureKey()
+                        .setName(name)
+                        .setMinVersionLevel(TRANSACTION_VERSION)
+                        .setMaxVersionLevel(TRANSACTION_VERSION));
         return versions;
     }
 
@@ -84,16 +85,13 @@ public final class KafkaTransactions {
                         TransactionServiceGrpc.getDescribeTransactionMethod(),
                         DescribeTransactionRequest.newBuilder().setId(id).build())
                 .thenApply(found -> nodeOrThis(found.getTransaction().getCoordinatorNode()))
-                .exceptionallyCompose(failure -> {
+                .exceptionally(failure -> {
                     Refusal refusal = Errors.refusal(failure);
                     if (refusal.reason() == ErrorReason.ERROR_REASON_TRANSACTION_NOT_FOUND) {
-                        return CompletableFuture.completedFuture(
-                                nodeOrThis(Ints.tryParse(refusal.facts().getOrDefault("coordinator_node", ""))));
+                        return nodeOrThis(Ints.tryParse(refusal.facts().getOrDefault("coordinator_node", "")));
                     }
                     short code = KafkaErrors.ofCoordinator(failure, KafkaErrors.COORDINATOR_NOT_AVAILABLE);
-                    return atLevel(isSupported(context), refusal, code)
-                            .thenApply(said ->
-                                    FindCoordinatorResponses.none(said).setErrorMessage(KafkaErrors.message(failure)));
+                    return FindCoordinatorResponses.none(code).setErrorMessage(KafkaErrors.message(failure));
                 });
     }
 
@@ -111,27 +109,6 @@ public final class KafkaTransactions {
                 .findAny();
     }
 
-    private CompletableFuture<Boolean> isSupported(RequestContext context) {
-        try {
-            return catalog.supportsNow(context, FeatureLevel.TRANSACTIONS);
-        } catch (Refusal e) { // the deadline has passed
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    /**
-     * Below the feature level, a producer must give up. librdkafka does that only after a few codes. If only the metadata of the refusing
-     * node is outdated, or the level is unknown, the producer tries again.
-     *
-     * @param isSupported the answer of the leader of the metadata
-     * @param code for a refusal that is not about the level
-     */
-    static CompletableFuture<Short> atLevel(CompletableFuture<Boolean> isSupported, Refusal refusal, short code) {
-        short unlessFinal = refusal.facts().containsKey("feature_level") ? KafkaErrors.COORDINATOR_NOT_AVAILABLE : code;
-        return isSupported.handle((supported, failure) ->
-                failure == null && !supported ? KafkaErrors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED : unlessFinal);
-    }
-
     public CompletableFuture<InitProducerIdResponseData> open(
             RequestContext context, InitProducerIdRequestData request, TransactionCall call) {
         OpenTransactionalIdRequest.Builder open = OpenTransactionalIdRequest.newBuilder()
@@ -145,15 +122,14 @@ public final class KafkaTransactions {
                 .thenApply(opened -> new InitProducerIdResponseData()
                         .setProducerId(opened.getTransaction().getProducerId())
                         .setProducerEpoch((short) opened.getTransaction().getEpoch()))
-                .exceptionallyCompose(failure -> {
+                .exceptionally(failure -> {
                     Refusal refusal = Errors.refusal(failure);
                     short code = "timeout".equals(refusal.facts().get("field"))
                             ? KafkaErrors.INVALID_TRANSACTION_TIMEOUT
                             : call.code(failure);
-                    return atLevel(isSupported(context), refusal, code)
-                            .thenApply(said -> new InitProducerIdResponseData()
-                                    .setProducerEpoch((short) -1)
-                                    .setErrorCode(said));
+                    return new InitProducerIdResponseData()
+                            .setProducerEpoch((short) -1)
+                            .setErrorCode(code);
                 });
     }
 

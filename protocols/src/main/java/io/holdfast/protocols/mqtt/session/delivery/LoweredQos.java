@@ -11,22 +11,19 @@ import org.jspecify.annotations.Nullable;
  * connection begins without such messages, so that no live message overtakes them.
  *
  * @param former holds for the records before {@code ends}
- * @param isStored false below feature level 3
  */
-public record LoweredQos(Qos former, Map<Long, List<Long>> ends, boolean isStored) {
+public record LoweredQos(Qos former, Map<Long, List<Long>> ends) {
     /** Null if a session at these positions is owed nothing. */
     public static @Nullable LoweredQos of(StoredSubscription stored, Map<Long, List<Long>> positions) {
         boolean isOwed = stored.getLoweredAtList().stream()
                 .anyMatch(end -> positions.containsKey(end.getTopicId())
                         && SessionOffsets.isBehind(positions.get(end.getTopicId()), end.getOffsetsList()));
         return isOwed
-                ? new LoweredQos(Qos.of(stored.getFormerQos()), SessionOffsets.of(stored.getLoweredAtList()), true)
+                ? new LoweredQos(Qos.of(stored.getFormerQos()), SessionOffsets.of(stored.getLoweredAtList()))
                 : null;
     }
 
     void addTo(StoredSubscription.Builder stored) {
-        if (isStored) {
-            stored.setFormerQos(former.level()).addAllLoweredAt(SessionOffsets.toStored(ends));
-        }
+        stored.setFormerQos(former.level()).addAllLoweredAt(SessionOffsets.toStored(ends));
     }
 }

@@ -2,7 +2,6 @@ package io.holdfast.protocols.mqtt.session.delivery;
 
 import com.google.common.collect.Maps;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.internal.v1.DeliveryProgress;
 import io.holdfast.internal.v1.SlowSession;
 import io.holdfast.internal.v1.StoredSubscription;
@@ -138,9 +137,7 @@ public final class SessionDelivery implements OpenCall {
                 if (refusal.reason() != ErrorReason.ERROR_REASON_PERMISSION_DENIED) {
                     throw refusal;
                 }
-                if (resources.image().supports(FeatureLevel.FOURTH)) {
-                    table.deny(subscribed);
-                }
+                table.deny(subscribed);
                 table.pages.changed(page);
             }
         }
@@ -329,7 +326,7 @@ public final class SessionDelivery implements OpenCall {
             if (subscribed.isShared()) { // it gets queue groups
                 resources.node().access().checkToStore(client.context(), "Subscribe", consuming(options));
             }
-            subscribed.page = table.pageFor(options, resources.image().supports(FeatureLevel.THIRD));
+            subscribed.page = table.pageFor(options);
             add(subscribed, true);
         }
         boolean beginsLogs = ActiveSubscription.readsLogs(options) && !readsLogs(known);
@@ -339,8 +336,7 @@ public final class SessionDelivery implements OpenCall {
             ends.forEach(starts::putIfAbsent);
             sources.log.subscribe(subscribed);
         } else if (!ActiveSubscription.readsLogs(options) && ActiveSubscription.readsLogs(subscribed.options)) {
-            subscribed.lowered = new LoweredQos(
-                    subscribed.options.qos(), ends, resources.image().supports(FeatureLevel.THIRD));
+            subscribed.lowered = new LoweredQos(subscribed.options.qos(), ends);
         }
         table.pages.changed(subscribed.page);
         subscribed.options = options;

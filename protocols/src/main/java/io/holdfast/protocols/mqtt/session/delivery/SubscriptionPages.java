@@ -10,8 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Divides the subscriptions of an MQTT session into pages, so that a change writes only a few of them. Below feature level 3, all are in page
- * 0. Only on the thread of the session.
+ * Divides the subscriptions of an MQTT session into pages, so that a change writes only a few of them.  Only on the thread of the session.
  */
 final class SubscriptionPages {
     static final int PAGE_SUBSCRIPTIONS = 128;

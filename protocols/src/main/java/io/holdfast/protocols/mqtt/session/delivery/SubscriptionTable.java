@@ -24,11 +24,6 @@ final class SubscriptionTable {
     /** Of their stored form, without their starts. The router limits their number. */
     static final int BYTES_MAX = 24 << 20;
 
-    /** Of a session with only one page. */
-    static final int UNPAGED_MAX = 1_000;
-
-    private static final int UNPAGED_BYTES_MAX = 128 << 10;
-
     /** To find the overlaps of a wildcard can take a step for each filter. With more filters, each message searches for its matches. */
     private static final int COMPARED_MAX = 1_000;
 
@@ -96,24 +91,18 @@ final class SubscriptionTable {
     /**
      * The page for a further subscription.
      *
-     * @param hasPages whether the cluster can store more than page 0
+     *
      * @throws Refusal QUOTA_EXCEEDED if it does not fit
      */
-    int pageFor(ClientSubscription options, boolean hasPages) {
+    int pageFor(ClientSubscription options) {
         int needed = bytes + bytes(options);
-        if (!hasPages && (byName.size() >= UNPAGED_MAX || needed > UNPAGED_BYTES_MAX)) {
-            throw Refusal.of(
-                    ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
-                    "end other subscriptions, or raise the feature level to 3: a session can have " + UNPAGED_MAX
-                            + ", with filters of " + UNPAGED_BYTES_MAX + " bytes together");
-        }
         if (needed > BYTES_MAX) {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_QUOTA_EXCEEDED,
                     "end other subscriptions, or use wildcards: the filters of a session can have " + BYTES_MAX
                             + " bytes together");
         }
-        return hasPages ? pages.withRoom() : 0;
+        return pages.withRoom();
     }
 
     private static int bytes(ClientSubscription options) {

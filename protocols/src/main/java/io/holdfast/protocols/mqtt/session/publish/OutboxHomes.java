@@ -1,7 +1,6 @@
 package io.holdfast.protocols.mqtt.session.publish;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes.Home;
 import io.holdfast.consensus.raft.GroupId;
@@ -103,7 +102,7 @@ public final class OutboxHomes implements MessageHomes {
     public CompletableFuture<Void> published(SessionMessage message, @Nullable StoredAt at) {
         LiveMessage live = live(message, at);
         CompletableFuture<Void> delivered = deliver(live, at);
-        boolean isRelayed = at != null && node.state().image().supports(FeatureLevel.THIRD);
+        boolean isRelayed = at != null;
         Routed routed = isRelayed ? null : publishing.queues().route(live);
         return routed == null
                 ? delivered
@@ -123,10 +122,6 @@ public final class OutboxHomes implements MessageHomes {
     /** It waits for the other nodes, because the client's next message can reach them by another link. */
     private CompletableFuture<Void> deliver(LiveMessage live, @Nullable StoredAt at) {
         MetadataImage image = node.state().image();
-        if (!image.supports(FeatureLevel.THIRD)) {
-            bus.publish(live, null);
-            return DONE;
-        }
         TopicRow topic = at != null && at.hasOffset() ? image.topic(at.getTopic()) : null;
         LiveMessage placed = at == null || topic == null
                 ? live

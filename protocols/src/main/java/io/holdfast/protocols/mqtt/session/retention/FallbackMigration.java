@@ -1,6 +1,5 @@
 package io.holdfast.protocols.mqtt.session.retention;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.session.SessionParts;
 import io.holdfast.internal.v1.SessionRow;
@@ -33,10 +32,7 @@ public final class FallbackMigration implements AutoCloseable {
     }
 
     private boolean isDue() {
-        return !hasLooked
-                && !node.state().isLoading()
-                && node.metadata().isLeader()
-                && node.state().image().supports(FeatureLevel.THIRD);
+        return !hasLooked && !node.state().isLoading() && node.metadata().isLeader();
     }
 
     private void look() {

@@ -2,7 +2,6 @@ package io.holdfast.protocols.mqtt.session.retention;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -38,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the records that MQTT sessions wait for, in the partitions that this node leads, from feature level 3 on. The fallback topic keeps
+ * Keeps the records that MQTT sessions wait for, in the partitions that this node leads. The fallback topic keeps
  * them against its size and its default age. In a topic that lists subjects, a session counts like a group. While a shard of the sessions
  * does not answer, these topics keep all records. Any thread; a thread of its own reads the logs.
  */
@@ -74,7 +73,6 @@ public final class SessionRetention implements SessionNeeds, AutoCloseable {
     public long firstNeeded(TopicRow topic, PartitionReplica replica, long yieldedOffset, long dueOffset) {
         MetadataImage image = node.state().image();
         if (!(SubjectHomes.storesSubjects(topic) || topic.getEndedClaimsCount() > 0)
-                || !image.supports(FeatureLevel.THIRD)
                 || image.topic(SystemTopics.SESSIONS) == null) {
             return NONE;
         }

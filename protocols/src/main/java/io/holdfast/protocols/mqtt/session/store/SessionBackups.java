@@ -1,9 +1,7 @@
 package io.holdfast.protocols.mqtt.session.store;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.raft.GroupId;
-import io.holdfast.consensus.session.SessionParts;
 import io.holdfast.internal.v1.ReadSessionsRequest;
 import io.holdfast.internal.v1.ReadSessionsResponse;
 import io.holdfast.internal.v1.SessionBackup;
@@ -92,16 +90,6 @@ final class SessionBackups {
                 .map(session -> ExportedRows.checked(session, leaders.operationBytesMax()))
                 .map(backup -> formerIds.isEmpty() ? backup : ExportedRows.onlyIn(formerIds, backup))
                 .toList();
-        if (backups.stream().anyMatch(backup -> backup.getRow().getPagesCount() > 0)) {
-            FeatureLevel.require(node.state().image(), FeatureLevel.THIRD, "a session with many subscriptions");
-        }
-        if (request.getReplace()) {
-            FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "the replacement of a session");
-        }
-        if (backups.stream()
-                .anyMatch(backup -> SessionParts.subscriptions(backup.getRow()).getDeniedCount() > 0)) {
-            FeatureLevel.require(node.state().image(), FeatureLevel.FOURTH, "a subscription without a permission");
-        }
         return ExportedClaims.restore(node, context, backups)
                 .thenCompose(ok -> topics(context, backups))
                 .thenCompose(topics -> {

@@ -3,7 +3,6 @@ package io.holdfast.protocols.mqtt.session.store;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.Users;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.EndConnectionRequest;
@@ -107,9 +106,9 @@ final class SessionClaims {
         String user = context.principal().kind() == Principal.Kind.USER
                 ? context.principal().name()
                 : "";
-        boolean isLevel3 = node.state().image().supports(FeatureLevel.THIRD);
+
         SessionClaim.Builder claim = SessionClaim.newBuilder()
-                .setRepeatsRefused(isLevel3 && request.repeatsRefused())
+                .setRepeatsRefused(request.repeatsRefused())
                 .setUser(user)
                 .setAnyUser(!node.access().isEnforced())
                 .setCleanStart(request.cleanStart())
@@ -121,7 +120,7 @@ final class SessionClaims {
             claim.setWill(StoredWill.newBuilder()
                     .setMessage(OwnedSession.message(settings.homes(), request.clientId(), will.publication())
                             .setWillUser(user)
-                            .setRetainOnce(isLevel3 && will.publication().retain()))
+                            .setRetainOnce(will.publication().retain()))
                     .setDelaySeconds(will.delaySeconds()));
         }
         if (claim.getWill().getSerializedSize() > WILL_BYTES_MAX) {

@@ -6,7 +6,6 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.SharedCall;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.StateKind;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.session.OutboxTargets;
 import io.holdfast.consensus.session.SessionCoordinator;
@@ -81,7 +80,6 @@ final class SessionCoordinators {
         if (known != null) {
             return CompletableFuture.completedFuture(known);
         }
-        FeatureLevel.require(state.image(), FeatureLevel.SECOND, "a session of MQTT");
         return creation.ask().thenCompose(any -> shards.findOrCreate(node.ownRequest(), clientId));
     }
 
@@ -93,7 +91,7 @@ final class SessionCoordinators {
         return SessionQuota.newBuilder()
                 .setBytes(bytes)
                 .setOutboxBytes(Math.max(4 << 20, bytes / 3))
-                .setCountsWillsOfUsers(node.state().image().supports(FeatureLevel.FOURTH))
+                .setCountsWillsOfUsers(true)
                 .build();
     }
 

@@ -91,7 +91,7 @@ public final class SessionStore implements AutoCloseable {
                 .thenApply(ok -> names);
     }
 
-    /** Visits the pages of all stored sessions, on several threads. Needs feature level 3. Fails if a shard does not answer. */
+    /** Visits the pages of all stored sessions, on several threads. Fails if a shard does not answer. */
     public CompletableFuture<?> forEachPage(Consumer<ReadSessionsResponse> visitor) {
         return scan(ReadSessionsRequest.Builder::setSubscribedAfter, visitor);
     }

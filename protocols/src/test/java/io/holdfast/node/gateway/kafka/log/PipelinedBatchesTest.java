@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class PipelinedBatchesTest {
-    private boolean resumes = true;
-    private final PipelinedBatches batches = new PipelinedBatches(() -> resumes);
+
+    private final PipelinedBatches batches = new PipelinedBatches();
 
     /** A batch of one record. */
     private final class Sent {
@@ -107,13 +107,6 @@ class PipelinedBatchesTest {
         assertThat(next.mayResume).isFalse();
         assertThat(next.reason()).isEqualTo(ERROR_REASON_SEQUENCE_GAP);
         assertThat(new Sent(12).mayResume).isFalse();
-    }
-
-    @Test
-    void shouldReportAnUnknownProducerWhilePartitionsCannotResumeIt() {
-        resumes = false;
-        assertThat(new Sent(9).refused(ERROR_REASON_UNKNOWN_PRODUCER).reason())
-                .isEqualTo(ERROR_REASON_UNKNOWN_PRODUCER);
     }
 
     @Test

@@ -119,28 +119,6 @@ class KafkaTopicSettingsTest {
     }
 
     @Test
-    void shouldStoreOnlyRetentionAndCompactionAtTheFirstFeatureLevel() {
-        Map<String, String> settings = Map.of(
-                "retention.ms",
-                "60000",
-                "segment.ms",
-                "5",
-                "max.message.bytes",
-                "100",
-                "message.timestamp.type",
-                "LogAppendTime",
-                "message.timestamp.difference.max.ms",
-                "1",
-                "delete.retention.ms",
-                "5");
-        TopicConfig after = KafkaTopicSettings.changed(PLAIN, settings);
-        assertThat(KafkaTopicSettings.atFirstLevel(after)).isEqualTo(changed(PLAIN, "retention.ms", "60000"));
-        assertThat(settings.keySet())
-                .filteredOn(name -> KafkaTopicSettings.worksAtFirstLevel(name, settings.keySet(), after))
-                .containsExactly("retention.ms");
-    }
-
-    @Test
     void shouldRefuseWhatKafkaRefuses() {
         Map.of(
                         "retenton.ms",

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 
 class SubscriptionTableTest {
     private final SubscriptionTable table = new SubscriptionTable();
-    private boolean hasPages;
 
     static ActiveSubscription subscribed(String name, Qos qos, int id) {
         ActiveSubscription subscribed = new ActiveSubscription(
@@ -35,7 +34,7 @@ class SubscriptionTableTest {
 
     private ActiveSubscription add(String name, Qos qos, int id) {
         ActiveSubscription subscribed = subscribed(name, qos, id);
-        subscribed.page = table.pageFor(subscribed.options, hasPages);
+        subscribed.page = table.pageFor(subscribed.options);
         table.add(subscribed);
         return subscribed;
     }
@@ -69,16 +68,12 @@ class SubscriptionTableTest {
     }
 
     @Test
-    void shouldRefuseSubscriptionsBeyondItsLimits() {
-        for (int i = 0; i < SubscriptionTable.UNPAGED_MAX; i++) {
-            add("a/" + i, Qos.AT_MOST_ONCE, 0);
-        }
-        assertThatThrownBy(() -> add("b", Qos.AT_MOST_ONCE, 0)).isInstanceOf(Refusal.class);
-        List.copyOf(table.all()).forEach(table::remove);
-
-        assertThatThrownBy(() -> IntStream.range(0, 200).forEach(i -> add("x".repeat(500) + i, Qos.AT_MOST_ONCE, 0)))
-                .isInstanceOf(Refusal.class);
-        assertThat(table.pages.takeChanges(Map.of()).get(0).getSerializedSize()).isBetween(120 << 10, 130 << 10);
+    void shouldRefuseFiltersBeyondItsLimit() {
+        String level = "x".repeat(500);
+        assertThatThrownBy(() -> IntStream.rangeClosed(0, SubscriptionTable.BYTES_MAX / level.length())
+                        .forEach(i -> add(level + i, Qos.AT_MOST_ONCE, 0)))
+                .isInstanceOf(Refusal.class)
+                .hasMessageContaining(SubscriptionTable.BYTES_MAX + " bytes together");
     }
 
     @Test
@@ -95,7 +90,7 @@ class SubscriptionTableTest {
 
     @Test
     void shouldWriteOnlyThePageThatHasChangedAndFillItAgain() {
-        hasPages = true;
+
         List<ActiveSubscription> all = IntStream.range(0, 2_000)
                 .mapToObj(i -> add("a/+/" + i, Qos.AT_LEAST_ONCE, 0))
                 .toList();
