@@ -56,7 +56,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Upgrades a cluster of each released version node by node under load, goes back, upgrades again and raises the feature level. */
+/** Upgrades a cluster of a released version node by node under load, goes back, upgrades again and raises the feature level. */
 @Timeout(1_800) // includes the build of the released version
 class UpgradeIT {
     private static final int PARTITIONS = 3;
@@ -67,7 +67,8 @@ class UpgradeIT {
     Path folder;
 
     private final ProtocolClients protocols = new ProtocolClients();
-    private ProcessEnvironment environment;
+    private ReleasedCluster released;
+private ProcessEnvironment environment;
     private LocalCluster cluster;
     private HoldfastClient client;
     private ReleasedClients load;
@@ -75,7 +76,7 @@ class UpgradeIT {
     private final List<String> steps = new ArrayList<>();
 
     static Stream<Arguments> allUpgrades() {
-        return IntStream.rangeClosed(1, Release.latestLevel())
+        return IntStream.rangeClosed(FeatureLevel.SERVED, Release.latestLevel())
                 .boxed()
                 .flatMap(level -> Stream.of(Arguments.of(level, "ratis"), Arguments.of(level, "shared")));
     }
@@ -100,25 +101,17 @@ class UpgradeIT {
 
     /** @param isLong with the clients of all protocols, and with all nodes on the way back. Otherwise only one node goes back */
     private void upgradeUnderLoad(Release release, String engine, boolean isLong) throws Exception {
-        environment = ProcessEnvironment.layOut(
-                folder,
-                3,
-                List.of("partitions:", "  engine: " + engine),
-                NodeArchive.SHORT_RUN,
-                release.classPath(),
-                0);
-        cluster = environment.cluster();
-        boolean hasAllProtocols = isLong && release.level() >= 2;
-        // From level 4 on, one node starts without the journal of Ratis, so that there always are logs to move.
-        List<LocalNode> withoutJournal = release.level() < 4 ? cluster.nodes() : List.of(cluster.node(3));
-        for (LocalNode node : cluster.nodes()) {
-            Map<String, String> variables = ports(node.id(), hasAllProtocols);
-            if (release.level() >= 4 && withoutJournal.contains(node)) {
-                variables.put("HOLDFAST_RAFT_JOURNAL", "false");
-            }
-            node.setLauncher(List.of(), variables);
-        }
-        String addresses = String.join(",", cluster.addresses());
+        released = new ReleasedCluster(folder, release, engine);
+environment = released.environment;
+cluster = released.nodes;
+// One node has its logs in Ratis' files, so that there are logs to move.
+LocalNode withoutJournal = cluster.node(3);
+for (LocalNode node : cluster.nodes()) {
+Map<String, String> variables = ports(node.id(), isLong);
+variables.put("HOLDFAST_RAFT_JOURNAL", Boolean.toString(!node.equals(withoutJournal)));
+node.setLauncher(List.of(), variables);
+}
+String addresses = String.join(",", cluster.addresses());
         try {
             cluster.start(PATIENCE);
             client = HoldfastClient.connect(addresses);
@@ -133,14 +126,15 @@ class UpgradeIT {
                 if (isLong) {
                     protocols.start(release, environment, folder);
                 }
-                upgradeAndReturn(release, isLong ? cluster.nodes() : List.of(cluster.node(1)));
-                if (engine.equals("ratis")) {
-                    withoutJournal.forEach(node -> node.setLauncher(List.of(), ports(node.id(), hasAllProtocols)));
-                    moveLogsToTheJournal(withoutJournal);
-                }
-                protocols.finishAndCheck();
-                assertOnEachNode("numbers", load.finish());
-                assertOnEachNode("steps", steps);
+                boolean hasLogsToMove = engine.equals("ratis");
+awaitLoad();
+assertThat(hasLogsToMove && raftFiles(withoutJournal, "log_").isEmpty()).isFalse();
+upgradeAndReturn(release, isLong ? cluster.nodes() : List.of(withoutJournal));
+if (hasLogsToMove) {
+RunningCluster.await("all logs to move", PATIENCE, () -> raftFiles(withoutJournal, "log_").isEmpty());
+}
+protocols.finishAndCheck();
+                released.assertOnEachNode(client, "numbers", load.finish()); released.assertOnEachNode(client, "steps", steps);
             }
             if (release.level() < FeatureLevel.KNOWN) {
                 assertRefusesTheReleasedVersion(release);
@@ -149,14 +143,14 @@ class UpgradeIT {
             if (client != null) {
                 client.close();
             }
-            cluster.kill();
+            released.close();
         }
     }
 
-    /** A released version refuses the ports of later protocols. */
-    private Map<String, String> ports(int node, boolean ofLevel2) {
+    
+    private Map<String, String> ports(int node, boolean ofAllProtocols) {
         Map<String, String> addresses = new TreeMap<>(Map.of("KAFKA", environment.kafkaAddress(node)));
-        if (ofLevel2) {
+        if (ofAllProtocols) {
             addresses.put("AMQP", environment.amqpAddress(node));
             addresses.put("MQTT", environment.mqttAddress(node));
             addresses.put("NATS", environment.natsAddress(node));
@@ -170,47 +164,18 @@ class UpgradeIT {
     }
 
     private void upgradeAndReturn(Release release, List<LocalNode> returning) throws Exception {
-        install(NodeArchive.jars(), cluster.nodes());
-        assertThat(client.cluster().describe().featureLevel()).isEqualTo(release.level());
-        if (release.level() < 3) {
-            assertRefusesLevel3();
-        }
-        if (release.level() == 1) {
-            assertRefusesLevel2();
-        } else {
-            useLevel2("before-the-way-back");
-        }
-
-        install(release.classPath(), returning);
+        install(NodeArchive.jars(), List.of(cluster.node(1)));
+NewMembers.assertGetRecords(released, 1, "steps");
+install(NodeArchive.jars(), List.of(cluster.node(2), cluster.node(3)));
+assertThat(client.cluster().describe().featureLevel()).isEqualTo(release.level());
+useFeatures("before-the-way-back");
+install(release.classPath(), returning);
         install(NodeArchive.jars(), returning);
         client.cluster().raiseFeatureLevel();
 
         assertThat(client.cluster().describe().featureLevel()).isEqualTo(FeatureLevel.KNOWN);
-        useLevel2("upgraded");
+        useFeatures("upgraded");
         awaitLoad();
-    }
-
-    /** Partitions that stay active move when their node restarts. The first node is killed in the middle of that. */
-    private void moveLogsToTheJournal(List<LocalNode> nodes) throws Exception {
-        for (LocalNode node : nodes) {
-            awaitLevel(node);
-            assertThat(raftFiles(node, "log_")).isNotEmpty();
-            node.kill(); // so that the logs have entries after their checkpoints
-            if (node.equals(nodes.get(0))) {
-                int moved = raftFiles(node, "needs-journal").size();
-                node.start();
-                RunningCluster.await(
-                        "a log to move",
-                        PATIENCE,
-                        () -> raftFiles(node, "needs-journal").size() > moved);
-                node.kill();
-            }
-            node.start();
-            node.awaitReady(PATIENCE);
-            awaitLoad();
-            RunningCluster.await(
-                    "all logs to move", PATIENCE, () -> raftFiles(node, "log_").isEmpty());
-        }
     }
 
     /** The files in the Raft folders of the topics under load whose names begin with this prefix. */
@@ -232,36 +197,7 @@ class UpgradeIT {
                 () -> Files.exists(node.dataDirectory().resolve("format-2-level-" + FeatureLevel.KNOWN)));
     }
 
-    /** The released version would ignore these, and deliver or keep the wrong records. */
-    private void assertRefusesLevel3() {
-        for (QueueGroupConfig.Builder config : List.of(
-                QueueGroupConfig.builder().filter("sql: a = 1"),
-                QueueGroupConfig.builder().order(QueueOrder.STICKY),
-                QueueGroupConfig.builder().ephemeral(true))) {
-            assertThatThrownBy(() -> client.queueGroups().create("steps", "too-early", config.build()))
-                    .hasMessageContaining("feature level 3");
-        }
-        try (QueueConsumer consumer = client.newQueueConsumer(
-                QueueSettings.builder("steps", "selected").selector("a = 1").build())) {
-            assertThatThrownBy(() -> consumer.poll(PATIENCE)).hasMessageContaining("a selector needs feature level 3");
-        }
-    }
-
-    private void assertRefusesLevel2() throws Exception {
-        assertThatThrownBy(() -> client.topics().create("too-early", OF_LEVEL_2))
-                .hasMessageContainingAll("feature level 2", "holdfast cluster upgrade");
-        assertThatThrownBy(() -> client.newTransactionalProducer("too-early"))
-                .hasMessageContainingAll("a transaction needs feature level 2", "holdfast cluster upgrade");
-        Engine other = client.cluster().engine().engine() == Engine.RATIS ? Engine.SHARED : Engine.RATIS;
-        assertThat(client.cluster().planEngine(other).obstacles())
-                .anyMatch(obstacle -> obstacle.problem().contains("needs feature level 2"));
-        assertThatThrownBy(() -> client.cluster().forceEngine(other))
-                .hasMessageContainingAll("changing the engine needs feature level 2", "holdfast cluster upgrade");
-        assertThat(useKafka("at-level-1")).isEmpty();
-        assertThat(client.topics().get("at-level-1").config().partitioner()).isNotEqualTo(Partitioner.KAFKA);
-    }
-
-    private void useLevel2(String name) throws Exception {
+    private void useFeatures(String name) throws Exception {
         assertThat(useKafka(name)).contains(1);
         assertThat(client.topics().get(name).config().partitioner()).isEqualTo(Partitioner.KAFKA);
         useTransactions();
@@ -295,24 +231,14 @@ class UpgradeIT {
 
     /** Gives one node after the other this version. */
     private void install(String classPath, List<LocalNode> nodes) throws Exception {
-        choose(classPath);
+        
         for (LocalNode node : nodes) {
             awaitLoad();
             node.stop(PATIENCE);
-            node.start();
+released.start(node, classPath);
             node.awaitReady(PATIENCE);
         }
         awaitLoad();
-    }
-
-    /** For the nodes that start from now on. The archive of classes fits only the present version. */
-    private void choose(String classPath) throws IOException {
-        List<String> options = new ArrayList<>(NodeArchive.SHORT_RUN);
-        if (classPath.equals(NodeArchive.jars())) {
-            options.addAll(NodeArchive.options());
-        }
-        cluster.setClassPath(classPath);
-        cluster.setMoreJvmOptions(options);
     }
 
     private void awaitLoad() throws Exception {
@@ -325,7 +251,7 @@ class UpgradeIT {
         protocols.awaitProgress();
     }
 
-    /** Makes requests that work at each level, and store more at level 2. Returns the leader epoch that a commit has stored. */
+    /** Returns the leader epoch that a commit has stored. */
     private Optional<Integer> useKafka(String name) throws Exception {
         TopicPartition partition = new TopicPartition("steps", 0);
         try (Admin admin = Admin.create(kafkaSettings())) {
@@ -351,50 +277,14 @@ class UpgradeIT {
                         .collect(Collectors.joining(",")));
     }
 
-    private void assertOnEachNode(String topic, List<String> values) {
-        List<Long> ends = client.topics().offsets(topic, Position.latest());
-        for (LocalNode node : cluster.nodes()) {
-            List<String> stored = new ArrayList<>();
-            for (int partition = 0; partition < PARTITIONS; partition++) {
-                LogChecker.read(client, node.address(), topic, partition, ends.get(partition))
-                        .forEach(record -> stored.add(new String(record.value(), UTF_8)));
-            }
-            assertThat(stored.stream().sorted().toList())
-                    .as("%s on node %d", topic, node.id())
-                    .isEqualTo(values.stream().sorted().toList());
-        }
-    }
-
     private void assertRefusesTheReleasedVersion(Release release) throws Exception {
         LocalNode node = cluster.node(3);
         awaitLevel(node);
         node.kill(); // so that the node has entries of the new level to replay
-        Map<Path, HashCode> before = hashes(node.dataDirectory());
-        choose(release.classPath());
-        node.start();
+        released.assertRefusesUnchanged(node, release.classPath(), "install a newer version", "are at feature level " + FeatureLevel.KNOWN);
 
-        RunningCluster.await("the released node to stop", PATIENCE, () -> !node.isRunning());
-        assertThat(node.logFile())
-                .content(UTF_8)
-                .contains(
-                        release.level() == 1
-                                ? List.of("written by another version", "install that version again")
-                                : List.of("install a newer version", "are at feature level " + FeatureLevel.KNOWN));
-        assertThat(hashes(node.dataDirectory())).isEqualTo(before);
-
-        choose(NodeArchive.jars());
-        node.start();
-        node.awaitReady(PATIENCE);
-        assertOnEachNode("steps", steps);
-    }
-
-    private static Map<Path, HashCode> hashes(Path directory) throws IOException {
-        Map<Path, HashCode> hashes = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                hashes.put(file, MoreFiles.asByteSource(file).hash(Hashing.sha256()));
-            }
-        }
-        return hashes;
-    }
+released.start(node, NodeArchive.jars());
+node.awaitReady(PATIENCE);
+released.assertOnEachNode(client, "steps", steps);
+}
 }

@@ -1,0 +1,248 @@
+package io.holdfast.chaos.upgrade;
+
+import static io.holdfast.chaos.RunningCluster.PATIENCE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.chaos.NodeArchive;
+import io.holdfast.chaos.RunningCluster;
+import io.holdfast.cli.local.LocalNode;
+import io.holdfast.client.GroupConsumer;
+import io.holdfast.client.GroupConsumerSettings;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Producer;
+import io.holdfast.client.ProducerRecord;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Starts this version on the files of releases whose highest feature level no node serves any more. */
+@Timeout(1_800) // includes the build of the released version
+class MigrationIT {
+    private static final int LATEST = FeatureLevel.SERVED - 1;
+    private static final String TOPIC = "orders";
+    private static final int PARTITIONS = 6;
+    private static final String AFTER = "after the migration";
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path folder;
+
+    private final List<String> sent = new ArrayList<>();
+    private Release release;
+    private ReleasedCluster cluster;
+
+    static Stream<Arguments> allMigrations() {
+        return IntStream.rangeClosed(1, LATEST)
+                .boxed()
+                .flatMap(level -> Stream.of(Arguments.of(level, "ratis"), Arguments.of(level, "shared")));
+    }
+
+    @AfterEach
+    void kill() {
+        cluster.close();
+    }
+
+    @Test
+    void shouldMigrateTheLatestOfTheseReleasesThroughKillsAndWithoutANode() throws Exception {
+        migrate(LATEST, "ratis");
+    }
+
+    @ParameterizedTest
+    @MethodSource("allMigrations")
+    @Tag("slow")
+    void shouldMigrateEachReleaseOnEachEngine(int level, String engine) throws Exception {
+        migrate(level, engine);
+    }
+
+    private void migrate(int level, String engine) throws Exception {
+        startAndFill(level, engine);
+        node(1).stop(PATIENCE);
+        cluster.assertRefusesUnchanged(
+                node(1), NodeArchive.jars(), "upgrade all nodes to version 0.3", "Or stop all nodes");
+        send("while node 1 is down");
+        cluster.nodes.kill();
+
+        cluster.start(node(1), NodeArchive.jars());
+        cluster.start(node(2), NodeArchive.jars());
+        RunningCluster.await("the migration", PATIENCE, () -> contains(node(2).logFile(), "raising the feature level"));
+        restart(node(2));
+        RunningCluster.await("the new level", PATIENCE, () -> Files.exists(levelFile(node(1))));
+        restart(node(1));
+        if (engine.equals("ratis")) {
+            RunningCluster.await("a log to move", PATIENCE, () -> hasMovedALog(node(1)));
+            restart(node(1));
+        }
+        node(1).awaitReady(PATIENCE);
+        node(2).awaitReady(PATIENCE);
+        assertThat(Files.readString(node(1).logFile()) + Files.readString(node(2).logFile()))
+                .contains("goes on without node 3", "holdfast node remove 3");
+        assertThat(readAsGroup(sent.size() - PARTITIONS)).hasSameElementsAs(sent.subList(PARTITIONS, sent.size()));
+        send(AFTER);
+        assertWhole();
+
+        assertThat(cluster.startInVain(node(3), release.classPath())).contains("install a newer version");
+        try (Stream<Path> files = Files.walk(node(3).dataDirectory())) {
+            assertThat(files.filter(Files::isRegularFile)).noneMatch(file -> contains(file, AFTER));
+        }
+
+        node(2).kill(); // so the registration of node 3 needs its own vote
+        cluster.start(node(3), NodeArchive.jars());
+        node(3).awaitReady(PATIENCE);
+        send("while node 2 is down");
+        assertWhole();
+        try (HoldfastClient client = connect()) {
+            assertThat(client.cluster().describe().featureLevel()).isEqualTo(FeatureLevel.SERVED);
+            client.cluster().raiseFeatureLevel();
+            assertThat(client.cluster().describe().featureLevel()).isEqualTo(FeatureLevel.KNOWN);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldJoinNodesOfVersion03OnlyAfterTheyHaveRaisedTheLevel() throws Exception {
+        startAndFill(LATEST, "ratis");
+        cluster.nodes.stop();
+        for (LocalNode node : cluster.nodes.nodes()) {
+            cluster.start(node, Release.build(FeatureLevel.SERVED).classPath());
+        }
+        for (LocalNode node : cluster.nodes.nodes()) {
+            node.awaitReady(PATIENCE);
+        }
+        node(1).stop(PATIENCE);
+        cluster.assertRefusesUnchanged(node(1), NodeArchive.jars(), "holdfast cluster upgrade", "at feature level 3");
+
+        try (HoldfastClient client = connect()) {
+            client.cluster().raiseFeatureLevel();
+        }
+        cluster.start(node(1), NodeArchive.jars());
+        node(1).awaitReady(PATIENCE);
+        send(AFTER);
+        assertWhole();
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldMigrateTheOnlySurvivorOfARecovery() throws Exception {
+        startAndFill(LATEST, "ratis");
+        assertWhole();
+        cluster.nodes.stop();
+        runReleased("node", "recover", node(1).dataDirectory().toString(), "--yes");
+        cluster.start(node(1), release.classPath());
+        runReleasedUntilItWorks("cluster", "recover", "--lost", "2,3", "--yes", "-a", node(1).address());
+        node(1).stop(PATIENCE);
+
+        cluster.start(node(1), NodeArchive.jars());
+        node(1).awaitServing(PATIENCE);
+        send(AFTER);
+        assertWhole();
+        try (HoldfastClient client = connect()) {
+            // On the lost nodes, a new partition would have no majority.
+            assertThat(client.topics().create("new", 3).replicas()).isEqualTo(1);
+        }
+    }
+
+    /** A consumer group has committed the first record of each partition. */
+    private void startAndFill(int level, String engine) throws Exception {
+        release = Release.build(level);
+        cluster = new ReleasedCluster(folder, release, engine);
+        cluster.nodes.start(PATIENCE);
+        try (HoldfastClient client = connect()) {
+            client.topics().create(TOPIC, PARTITIONS, 3);
+        }
+        send("committed");
+        runReleased("consume", TOPIC, "--group", "mail", "-a", addresses());
+        send("waiting");
+    }
+
+    private void runReleased(String... arguments) throws Exception {
+        assertThat(release.start(folder.resolve("command"), arguments).waitFor())
+                .as(() -> "exit code of " + List.of(arguments))
+                .isZero();
+    }
+
+    private void runReleasedUntilItWorks(String... arguments) throws Exception {
+        while (release.start(folder.resolve("command"), arguments).waitFor() != 0) {
+            assertThat(node(1).isRunning()).isTrue();
+        }
+    }
+
+    private void send(String text) {
+        try (HoldfastClient client = connect();
+                Producer producer = client.newProducer()) {
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                String value = text + " " + partition;
+                producer.send(ProducerRecord.of(TOPIC, partition, null, value.getBytes(UTF_8)))
+                        .join();
+                sent.add(value);
+            }
+        }
+    }
+
+    private List<String> readAsGroup(int count) {
+        List<String> values = new ArrayList<>();
+        try (HoldfastClient client = connect();
+                GroupConsumer consumer = client.newGroupConsumer(GroupConsumerSettings.of("mail", TOPIC))) {
+            while (values.size() < count) {
+                consumer.poll(PATIENCE).forEach(record -> values.add(new String(record.value(), UTF_8)));
+            }
+        }
+        return values;
+    }
+
+    private void assertWhole() {
+        try (HoldfastClient client = connect()) {
+            cluster.assertOnEachNode(client, TOPIC, sent);
+        }
+    }
+
+    private void restart(LocalNode node) throws IOException {
+        node.kill();
+        cluster.start(node, NodeArchive.jars());
+    }
+
+    private LocalNode node(int id) {
+        return cluster.nodes.node(id);
+    }
+
+    private String addresses() {
+        return String.join(",", cluster.nodes.addresses());
+    }
+
+    private HoldfastClient connect() {
+        return HoldfastClient.connect(addresses());
+    }
+
+    private static Path levelFile(LocalNode node) {
+        return node.dataDirectory().resolve("format-2-level-" + FeatureLevel.SERVED);
+    }
+
+    private static boolean hasMovedALog(LocalNode node) {
+        return Stream.of(node.dataDirectory().resolve("raft").toFile().listFiles())
+                .anyMatch(group -> new File(group, "current/needs-journal").exists());
+    }
+
+    private static boolean contains(Path file, String text) {
+        try {
+            return Files.readString(file, ISO_8859_1).contains(text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
