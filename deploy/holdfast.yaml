@@ -168,7 +168,7 @@ storage:
 
 limits:
   # Size of the largest record, with its key and headers. It must be less than batch-size. Holdfast's clients get the limit from
-  # the node, and refuse larger records themselves. From feature level 2 on, a record whose compressed batch is within this limit
+  # the node, and refuse larger records themselves. A record whose compressed batch is within this limit
   # can have seven eighths of read-size. While record-size is 1MiB, a message of AMQP or STOMP can have a body of 16 MiB. Any
   # other value holds for those messages too.
   record-size: 1MiB
@@ -226,7 +226,7 @@ sessions:
   # Messages that a partition of the topic holdfast-mqtt keeps beyond its retention, because sessions wait for them. At this size it
   # refuses new messages. A filter that has a quarter of it makes the partition refuse the messages of that filter.
   backlog-size: 4GiB
-  # Partitions of the topic holdfast-mqtt, and of the retained messages: 1 to 8. It counts at their first use, from feature level 3 on.
+  # Partitions of the topic holdfast-mqtt, and of the retained messages: 1 to 8. It counts at their first use.
   # Later, only holdfast-mqtt can get more. Each replica of a partition of retained messages takes up to 8 MiB of heap.
   message-partitions: 1
 

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "",
-            "A move needs feature level 2. With --force, partitions with a replica that is down or damaged"
+            "With --force, partitions with a replica that is down or damaged"
                     + " keep working on the old engine, and move later. So do partitions for which Ratis has no room."
                     + " The shared engine needs free disk space of twice partitions.journal-size for each loop.",
             "",
@@ -55,7 +55,7 @@ final class EngineCommand implements Callable<Integer> {
     @Option(names = "--no-wait", description = "Do not wait until the partitions have moved.")
     boolean noWait;
 
-    @Option(names = "--force", description = "Start the move in spite of obstacles. It still needs its feature level.")
+    @Option(names = "--force", description = "Start the move in spite of obstacles.")
     boolean force;
 
     @Option(

@@ -47,6 +47,26 @@ class FixtureWriterTest {
         }
     }
 
+    /** For the version of level 2, which gives a quorum queue the rules of a classic one. */
+    @Test
+    void writeQuorumQueue() throws Exception {
+        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("quorum"), 1, List.of());
+        cluster.setClassPath(classPath);
+        LocalNode node = cluster.node(1);
+        try {
+            cluster.start(PATIENCE);
+            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
+                if (client.cluster().describe().featureLevel() == 2) {
+                    new StoredQuorumQueue(client).declare();
+                    node.stop(PATIENCE);
+                    zip(node.dataDirectory(), Path.of("src/test/resources/level-2/ratis-quorum.zip"));
+                }
+            }
+        } finally {
+            cluster.kill();
+        }
+    }
+
     /** A journal with entries whose records are only in segments. No checkpoint has them. */
     @Test
     void writeLargeEntries() throws Exception {

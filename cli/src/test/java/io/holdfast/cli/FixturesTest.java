@@ -2,14 +2,11 @@ package io.holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Comparators;
 import io.holdfast.client.Binding;
-import io.holdfast.client.ClientSettings;
 import io.holdfast.client.Engine;
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Message;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -21,7 +18,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Collections;
@@ -157,10 +153,9 @@ class FixturesTest {
 
     @Test
     void shouldKeepTheRulesOfAnOlderQuorumQueueAndRaiseItsMessageSize() throws Exception {
-        try (Node node = OneNode.start(unzip(2, "shared-large"), host, "partitions.engine=shared");
+        try (Node node = OneNode.start(unzip(2, "ratis-quorum"), host, "partitions.engine=ratis");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
             StoredQuorumQueue queue = new StoredQuorumQueue(client);
-            queue.declare();
             queue.write();
             queue.assertMessageArrives();
             assertThat(queue.config().unlimitedFailures()).isTrue();
@@ -537,28 +532,9 @@ class FixturesTest {
     }
 
     @Test
-    void shouldWaitForTheRelayAtLevel3() throws Exception {
-        try (Node node = OneNode.start(unzip(3, "ratis-relay"), host, "partitions.engine=ratis");
-                HoldfastClient client = HoldfastClient.connect(node.address());
-                HoldfastClient impatient = HoldfastClient.connect(ClientSettings.builder(node.address())
-                        .requestTimeout(Duration.ofSeconds(2))
-                        .build())) {
-            StoredRelay relay = new StoredRelay(client);
-
-            assertThatThrownBy(() -> impatient.topics().delete("ticks")).isInstanceOf(HoldfastException.class);
-            relay.assertAllArrive();
-            relay.assertUnbindWaits();
-
-            client.topics().delete("ticks");
-            assertThat(client.cluster().health().deletedHomes()).isEmpty();
-        }
-    }
-
-    @Test
-    void shouldDrainTheRecordsOfLevel3AfterAnUpgrade() throws Exception {
+    void shouldDrainTheRecordsOfLevel3() throws Exception {
         try (Node node = OneNode.start(unzip(3, "ratis-relay"), host, "partitions.engine=ratis");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
-            CommandRun.output("cluster", "upgrade", "-a", node.address());
 
             client.exchanges().unbind(Binding.toQueue("amq.topic", "narrow", "tick.#"));
             client.topics().delete("ticks");

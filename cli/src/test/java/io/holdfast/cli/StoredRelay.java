@@ -8,19 +8,14 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Message;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
-import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.QueueDeclaration;
 import io.holdfast.client.QueueLeases;
 import io.holdfast.client.TopicConfig;
-import io.holdfast.client.Transaction;
-import io.holdfast.client.TransactionSettings;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Records that wait in their topic for a full queue, written in two parts: one for a checkpoint, and one for the log after it. */
 record StoredRelay(HoldfastClient client) {
@@ -49,30 +44,6 @@ record StoredRelay(HoldfastClient client) {
         try (Producer producer = client.newProducer()) {
             producer.send(ProducerRecord.of("ticks", null, text.getBytes(UTF_8)).withSubject("tick.a"))
                     .join();
-        }
-    }
-
-    /** For level 3. An open transaction keeps the record from the relay for a second. */
-    void assertUnbindWaits() {
-        Binding binding = Binding.toQueue("amq.topic", "wide", "tock.#");
-        replaceSubjects();
-        client.exchanges().declare(QueueDeclaration.of("wide"));
-        client.exchanges().bind(binding);
-        ProducerRecord record =
-                ProducerRecord.of("ticks", null, "late".getBytes(UTF_8)).withSubject("tock.a");
-        try (Producer undecided = client.newTransactionalProducer(
-                        new TransactionSettings("undecided", Duration.ofMinutes(5)), ProducerSettings.DEFAULT);
-                Producer producer = client.newProducer()) {
-            Transaction open = undecided.beginTransaction();
-            open.send(record).join();
-            producer.send(record).join();
-            CompletableFuture<Void> aborted =
-                    CompletableFuture.runAsync(open::close, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
-
-            client.exchanges().unbind(binding);
-
-            assertThat(StoredState.values(client, "wide")).containsExactly("late");
-            aborted.join();
         }
     }
 

@@ -3,6 +3,7 @@ package io.holdfast.node;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.consumer.ConsumerGroupResources;
 import io.holdfast.consensus.memory.MemoryUse;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionComponents;
 import io.holdfast.consensus.partition.PartitionHost;

@@ -13,6 +13,7 @@ import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.TopicConfig;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import java.io.File;
 import java.io.IOException;
@@ -154,7 +155,11 @@ class MigrationIT {
         assertWhole();
         try (HoldfastClient client = connect()) {
             // On the lost nodes, a new partition would have no majority.
-            assertThat(client.topics().create("new", 3).replicas()).isEqualTo(1);
+            assertThat(client.topics()
+                            .create("new", TopicConfig.builder().build())
+                            .config()
+                            .replicas())
+                    .isEqualTo(1);
         }
     }
 

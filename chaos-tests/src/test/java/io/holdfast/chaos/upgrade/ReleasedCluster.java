@@ -38,6 +38,9 @@ final class ReleasedCluster implements AutoCloseable {
                 release.classPath(),
                 0);
         nodes = environment.cluster();
+        nodes.nodes()
+                .forEach(node ->
+                        node.setLauncher(List.of(), Map.of())); // a release refuses the ports of later protocols
     }
 
     /** Starts a node with the jars of a version, and does not wait for it. The archive of classes fits only the present version. */
@@ -78,7 +81,8 @@ final class ReleasedCluster implements AutoCloseable {
     /** Checks the replicas of the running nodes. */
     void assertOnEachNode(HoldfastClient client, String topic, List<String> values) {
         List<Long> ends = client.topics().offsets(topic, Position.latest());
-        for (LocalNode node : nodes.nodes().stream().filter(LocalNode::isRunning).toList()) {
+        for (LocalNode node :
+                nodes.nodes().stream().filter(LocalNode::isRunning).toList()) {
             List<String> stored = new ArrayList<>();
             for (int partition = 0; partition < ends.size(); partition++) {
                 LogChecker.read(client, node.address(), topic, partition, ends.get(partition))

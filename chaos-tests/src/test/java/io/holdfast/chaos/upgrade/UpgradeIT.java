@@ -3,32 +3,20 @@ package io.holdfast.chaos.upgrade;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.common.hash.HashCode;
-import com.google.common.hash.Hashing;
-import com.google.common.io.MoreFiles;
 import com.google.common.net.HostAndPort;
-import io.holdfast.chaos.LogChecker;
 import io.holdfast.chaos.NodeArchive;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.environment.ProcessEnvironment;
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.cli.local.LocalNode;
-import io.holdfast.client.Engine;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Partitioner;
-import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
-import io.holdfast.client.QueueConsumer;
-import io.holdfast.client.QueueGroupConfig;
-import io.holdfast.client.QueueOrder;
-import io.holdfast.client.QueueSettings;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.Transaction;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.raft.GroupId;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,7 +56,7 @@ class UpgradeIT {
 
     private final ProtocolClients protocols = new ProtocolClients();
     private ReleasedCluster released;
-private ProcessEnvironment environment;
+    private ProcessEnvironment environment;
     private LocalCluster cluster;
     private HoldfastClient client;
     private ReleasedClients load;
@@ -102,16 +90,16 @@ private ProcessEnvironment environment;
     /** @param isLong with the clients of all protocols, and with all nodes on the way back. Otherwise only one node goes back */
     private void upgradeUnderLoad(Release release, String engine, boolean isLong) throws Exception {
         released = new ReleasedCluster(folder, release, engine);
-environment = released.environment;
-cluster = released.nodes;
-// One node has its logs in Ratis' files, so that there are logs to move.
-LocalNode withoutJournal = cluster.node(3);
-for (LocalNode node : cluster.nodes()) {
-Map<String, String> variables = ports(node.id(), isLong);
-variables.put("HOLDFAST_RAFT_JOURNAL", Boolean.toString(!node.equals(withoutJournal)));
-node.setLauncher(List.of(), variables);
-}
-String addresses = String.join(",", cluster.addresses());
+        environment = released.environment;
+        cluster = released.nodes;
+        // One node has its logs in Ratis' files, so that there are logs to move.
+        LocalNode withoutJournal = cluster.node(3);
+        for (LocalNode node : cluster.nodes()) {
+            Map<String, String> variables = ports(node.id(), isLong);
+            variables.put("HOLDFAST_RAFT_JOURNAL", Boolean.toString(!node.equals(withoutJournal)));
+            node.setLauncher(List.of(), variables);
+        }
+        String addresses = String.join(",", cluster.addresses());
         try {
             cluster.start(PATIENCE);
             client = HoldfastClient.connect(addresses);
@@ -127,14 +115,19 @@ String addresses = String.join(",", cluster.addresses());
                     protocols.start(release, environment, folder);
                 }
                 boolean hasLogsToMove = engine.equals("ratis");
-awaitLoad();
-assertThat(hasLogsToMove && raftFiles(withoutJournal, "log_").isEmpty()).isFalse();
-upgradeAndReturn(release, isLong ? cluster.nodes() : List.of(withoutJournal));
-if (hasLogsToMove) {
-RunningCluster.await("all logs to move", PATIENCE, () -> raftFiles(withoutJournal, "log_").isEmpty());
-}
-protocols.finishAndCheck();
-                released.assertOnEachNode(client, "numbers", load.finish()); released.assertOnEachNode(client, "steps", steps);
+                awaitLoad();
+                assertThat(hasLogsToMove && raftFiles(withoutJournal, "log_").isEmpty())
+                        .isFalse();
+                upgradeAndReturn(release, isLong ? cluster.nodes() : List.of(withoutJournal));
+                if (hasLogsToMove) {
+                    RunningCluster.await(
+                            "all logs to move",
+                            PATIENCE,
+                            () -> raftFiles(withoutJournal, "log_").isEmpty());
+                }
+                protocols.finishAndCheck();
+                released.assertOnEachNode(client, "numbers", load.finish());
+                released.assertOnEachNode(client, "steps", steps);
             }
             if (release.level() < FeatureLevel.KNOWN) {
                 assertRefusesTheReleasedVersion(release);
@@ -147,7 +140,6 @@ protocols.finishAndCheck();
         }
     }
 
-    
     private Map<String, String> ports(int node, boolean ofAllProtocols) {
         Map<String, String> addresses = new TreeMap<>(Map.of("KAFKA", environment.kafkaAddress(node)));
         if (ofAllProtocols) {
@@ -165,11 +157,11 @@ protocols.finishAndCheck();
 
     private void upgradeAndReturn(Release release, List<LocalNode> returning) throws Exception {
         install(NodeArchive.jars(), List.of(cluster.node(1)));
-NewMembers.assertGetRecords(released, 1, "steps");
-install(NodeArchive.jars(), List.of(cluster.node(2), cluster.node(3)));
-assertThat(client.cluster().describe().featureLevel()).isEqualTo(release.level());
-useFeatures("before-the-way-back");
-install(release.classPath(), returning);
+        NewMembers.assertGetRecords(released, 1, "steps");
+        install(NodeArchive.jars(), List.of(cluster.node(2), cluster.node(3)));
+        assertThat(client.cluster().describe().featureLevel()).isEqualTo(release.level());
+        useFeatures("before-the-way-back");
+        install(release.classPath(), returning);
         install(NodeArchive.jars(), returning);
         client.cluster().raiseFeatureLevel();
 
@@ -231,11 +223,11 @@ install(release.classPath(), returning);
 
     /** Gives one node after the other this version. */
     private void install(String classPath, List<LocalNode> nodes) throws Exception {
-        
+
         for (LocalNode node : nodes) {
             awaitLoad();
             node.stop(PATIENCE);
-released.start(node, classPath);
+            released.start(node, classPath);
             node.awaitReady(PATIENCE);
         }
         awaitLoad();
@@ -281,10 +273,11 @@ released.start(node, classPath);
         LocalNode node = cluster.node(3);
         awaitLevel(node);
         node.kill(); // so that the node has entries of the new level to replay
-        released.assertRefusesUnchanged(node, release.classPath(), "install a newer version", "are at feature level " + FeatureLevel.KNOWN);
+        released.assertRefusesUnchanged(
+                node, release.classPath(), "install a newer version", "are at feature level " + FeatureLevel.KNOWN);
 
-released.start(node, NodeArchive.jars());
-node.awaitReady(PATIENCE);
-released.assertOnEachNode(client, "steps", steps);
-}
+        released.start(node, NodeArchive.jars());
+        node.awaitReady(PATIENCE);
+        released.assertOnEachNode(client, "steps", steps);
+    }
 }
