@@ -13,7 +13,6 @@ import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
-import io.holdfast.client.TopicConfig;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import java.io.File;
 import java.io.IOException;
@@ -153,13 +152,13 @@ class MigrationIT {
         node(1).awaitServing(PATIENCE);
         send(AFTER);
         assertWhole();
-        try (HoldfastClient client = connect()) {
-            // On the lost nodes, a new partition would have no majority.
-            assertThat(client.topics()
-                            .create("new", TopicConfig.builder().build())
-                            .config()
-                            .replicas())
-                    .isEqualTo(1);
+        try (HoldfastClient client = connect();
+                Producer producer = client.newProducer()) {
+            client.topics().create("new", 1, 3); // with replicas on the lost nodes, it would have no majority
+            assertThat(producer.send(ProducerRecord.of("new", null, new byte[1]))
+                            .join()
+                            .offset())
+                    .isZero();
         }
     }
 

@@ -176,8 +176,9 @@ class UpgradeIT {
         return Stream.of("numbers", "steps")
                 .map(topic -> client.topics().get(topic).id())
                 .flatMap(id -> IntStream.range(0, PARTITIONS).mapToObj(partition -> GroupId.ofPartition(id, partition)))
-                .flatMap(group -> Stream.of(
+                .flatMap(group -> Stream.ofNullable(
                         raft.resolve(group.uuid() + "/current").toFile().list()))
+                .flatMap(Stream::of)
                 .filter(name -> name.startsWith(prefix))
                 .toList();
     }
