@@ -128,7 +128,6 @@ final class DataFormat {
             return;
         }
         Path file = data.resolve(name(level));
-
         try {
             Files.move(file, data.resolve(name(higher)), StandardCopyOption.ATOMIC_MOVE);
             DurableDirectory.force(data);

@@ -33,7 +33,6 @@ final class MemoryChecks implements AutoCloseable {
 
     private void check() {
         try {
-
             memory.set(
                     StateKind.METADATA,
                     MetadataSizes.of(state.image(), state.replicas().size()));

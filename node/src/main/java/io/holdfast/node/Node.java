@@ -111,7 +111,6 @@ public final class Node implements Closeable {
                 base.data, base.identity.self(), formation.formation(), state, onFatal)::greetedBy);
         state.watch(() -> warnIfOnlyInitialNode(state));
         state.watch(() -> stopIfTooOld(state));
-        state.watch(() -> base.format.raiseTo(state.image().clusterNodes().featureLevel()));
         base.encryptWhenPossible(state);
 
         notReady = base.format.supports(FeatureLevel.SERVED)
@@ -119,8 +118,10 @@ public final class Node implements Closeable {
                 : "registering with the metadata leader, and waiting for feature level " + FeatureLevel.SERVED;
         NodeGroups groups = new NodeGroups(base, formation, state, steps, onFatal);
 
+        state.watch(() -> base.format.raiseTo(state.image().clusterNodes().featureLevel()));
+
         notReady = "registering with the metadata leader";
-        groups.metadata.register();
+        groups.metadata.register(base.identity.self());
         if (new MetadataLoad(groups.metadata.client, state, base.threads.timer).run(CATCH_UP_TIMEOUT)) {
             groups.metadata
                     .migrate(); // a repair can have taken the metadata back to a lower level than the directory has

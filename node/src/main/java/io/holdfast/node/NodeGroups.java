@@ -28,7 +28,7 @@ import io.holdfast.node.health.DiskWatch;
 import io.holdfast.node.metadata.ClusterFormation;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
-import io.holdfast.node.metadata.SkippedNodes;
+import io.holdfast.node.metadata.UnmigratedNodes;
 import io.holdfast.node.placement.EngineMove;
 import io.holdfast.node.placement.EngineMover;
 import io.holdfast.node.placement.HandOvers;
@@ -85,7 +85,6 @@ final class NodeGroups {
         NodeConfig config = base.config;
         NodeThreads threads = base.threads;
         NodeRow self = base.identity.self();
-
         PayloadReaders payloadReaders =
                 steps.started("payload readers", new PayloadReaders(config.payloadReaderThreads()));
         TransportTls raftTls = base.tls == null ? null : base.tls.forRaft();
@@ -107,12 +106,12 @@ final class NodeGroups {
                         JournalSettings.ofSize(config.journalBytes(), config.journalRetention()),
                         events::onJournalFailure));
         steps.started("raft", raft);
-        SkippedNodes skipped = new SkippedNodes(state, base.greetings);
+        UnmigratedNodes unmigrated = new UnmigratedNodes(state, base.greetings);
         Consumer<Channel> onSocket = socket -> {
             base.server.sockets().add(socket);
-            skipped.guard(socket);
+            unmigrated.guard(socket);
         };
-        Predicate<String> isRefused = peer -> base.identity.isRemoved(peer) || skipped.has(peer);
+        Predicate<String> isRefused = peer -> base.identity.isRemoved(peer) || unmigrated.has(peer);
         raft.onSocket(onSocket);
         raft.refuse(isRefused);
         sharedEngine = steps.started(
@@ -198,10 +197,12 @@ final class NodeGroups {
             NodeFoundation base, ClusterFormation.Outcome formation, ClusterState state, Steps steps)
             throws IOException, InterruptedException {
         base.checkOtherNodes(); // they may have started meanwhile
+        NodeRow self = base.identity.self();
+        boolean isNew = base.identity.replica(GroupId.METADATA) == null;
         NodeMetadata early = new NodeMetadata(base, formation, state, raft, events, steps);
         raft.start();
         early.follow(steps);
-        early.register();
+        early.register(isNew ? self : UnmigratedNodes.rowOf(self));
         early.migrate();
         return early;
     }

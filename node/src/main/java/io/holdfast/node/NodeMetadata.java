@@ -1,7 +1,9 @@
 package io.holdfast.node;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.raft.GroupHost;
+import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.metadata.ClusterFormation;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.LevelMigration;
@@ -11,6 +13,7 @@ import io.holdfast.node.metadata.MetadataFollower;
 import io.holdfast.node.metadata.MetadataOpening;
 import io.holdfast.node.metadata.MetadataRepair;
 import io.holdfast.node.metadata.NodeRegistration;
+import io.holdfast.node.metadata.UnmigratedNodes;
 import io.holdfast.node.peer.RemoteCheckpoints;
 import java.io.IOException;
 import java.util.function.IntFunction;
@@ -50,6 +53,7 @@ final class NodeMetadata {
                 threads.blocking,
                 threads.cluster,
                 image -> threads.timer.execute(() -> state.publish(image)));
+        state.publish(replica.image()); // at once, because it says which nodes Raft must not reach
         wasMember = formation.founder() && !replica.isDamaged();
         base.nodeOperations.joined(formation.formation(), replica, state);
         follower = new MetadataFollower(
@@ -73,15 +77,17 @@ final class NodeMetadata {
     }
 
     /** See {@link NodeRegistration#run}. */
-    void register() throws IOException, InterruptedException {
-        new NodeRegistration(
-                        base.identity.self(), base.config.initialNodes(), base.greetings, base.channels, replica, state)
+    void register(NodeRow self) throws IOException, InterruptedException {
+        new NodeRegistration(self, base.config.initialNodes(), base.greetings, base.channels, replica, state)
                 .run(wasMember);
     }
 
     /** Blocks until the cluster and the data directory have a feature level at which a node serves. */
-    void migrate() throws InterruptedException {
+    void migrate() throws IOException, InterruptedException {
         new LevelMigration(base.config.initialNodes(), base.greetings, base.channels, replica, client, state).run();
+        if (!base.format.supports(FeatureLevel.SERVED) && UnmigratedNodes.existIn(state.image())) {
+            replica.storeImage(); // the next start opens partitions at once
+        }
         base.format.raiseTo(state.image().clusterNodes().featureLevel());
     }
 

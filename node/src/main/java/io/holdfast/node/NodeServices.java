@@ -92,7 +92,6 @@ final class NodeServices {
         log = new LogServices(node, transactions, base.disk::isNearlyFull);
         LiveBus bus = new LiveBus(config.live(), base.memory, base.registry);
         router = steps.started("router", new Router(node, bus, security.guard().rates(), log));
-
         steps.started("drains of the relay", new RelayDrains(node));
         steps.started(
                 "admin",

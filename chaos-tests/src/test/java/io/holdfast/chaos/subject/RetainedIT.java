@@ -94,7 +94,6 @@ class RetainedIT {
     @Test
     void shouldRetainNothingNewOnAFullDisk() throws IOException {
         try (EmbeddedCluster full = EmbeddedCluster.startWith(1, List.of("storage.disk-free-min=1000TiB"))) {
-
             RestoreRetainedRequest request = RestoreRetainedRequest.newBuilder()
                     .addMessages(message("a", "x"))
                     .build();

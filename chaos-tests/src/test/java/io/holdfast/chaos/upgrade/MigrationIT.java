@@ -98,9 +98,7 @@ class MigrationIT {
         assertWhole();
 
         assertThat(cluster.startInVain(node(3), release.classPath())).contains("install a newer version");
-        try (Stream<Path> files = Files.walk(node(3).dataDirectory())) {
-            assertThat(files.filter(Files::isRegularFile)).noneMatch(file -> contains(file, AFTER));
-        }
+        assertHasNoNewRecord(node(3));
 
         node(2).kill(); // so the registration of node 3 needs its own vote
         cluster.start(node(3), NodeArchive.jars());
@@ -112,6 +110,29 @@ class MigrationIT {
             client.cluster().raiseFeatureLevel();
             assertThat(client.cluster().describe().featureLevel()).isEqualTo(FeatureLevel.KNOWN);
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepNewRecordsFromANodeThatGoesBackAlsoAfterARestart() throws Exception {
+        startAndFill(LATEST, "ratis");
+        cluster.nodes.kill();
+        cluster.start(node(1), NodeArchive.jars());
+        cluster.start(node(3), NodeArchive.jars());
+        RunningCluster.await("the migration", PATIENCE, () -> contains(node(3).logFile(), "raising the feature level"));
+        node(3).kill(); // it has registered with this version
+        assertThat(levelFile(node(3))).doesNotExist();
+        cluster.start(node(2), NodeArchive.jars());
+        node(1).awaitReady(PATIENCE);
+        node(2).awaitReady(PATIENCE);
+        send(AFTER);
+        cluster.nodes.kill();
+
+        cluster.start(node(3), release.classPath());
+
+        cluster.start(node(1), NodeArchive.jars());
+        RunningCluster.await("node 3 to end", PATIENCE, () -> !node(3).isRunning());
+        assertHasNoNewRecord(node(3));
     }
 
     @Test
@@ -213,6 +234,12 @@ class MigrationIT {
     private void assertWhole() {
         try (HoldfastClient client = connect()) {
             cluster.assertOnEachNode(client, TOPIC, sent);
+        }
+    }
+
+    private static void assertHasNoNewRecord(LocalNode node) throws IOException {
+        try (Stream<Path> files = Files.walk(node.dataDirectory())) {
+            assertThat(files.filter(Files::isRegularFile)).noneMatch(file -> contains(file, AFTER));
         }
     }
 

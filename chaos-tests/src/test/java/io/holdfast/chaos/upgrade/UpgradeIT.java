@@ -224,7 +224,6 @@ class UpgradeIT {
 
     /** Gives one node after the other this version. */
     private void install(String classPath, List<LocalNode> nodes) throws Exception {
-
         for (LocalNode node : nodes) {
             awaitLoad();
             node.stop(PATIENCE);

@@ -18,7 +18,6 @@ final class LargeEntries {
     private final int payloadBytesMin;
     private final Executor threads;
     private final Set<GroupId> groups = ConcurrentHashMap.newKeySet();
-
     /** For the loop. */
     private long heldBytes;
 

@@ -205,6 +205,12 @@ public final class MetadataReplica {
         followed.take(answer);
     }
 
+    /** Stores the present image durably, so that the next start begins with it or a later one. Blocks. */
+    public void storeImage() throws IOException {
+        followed.store();
+        machine.checkpoint();
+    }
+
     /** Stores the metadata received from other nodes durably. */
     public void storeTold() throws IOException {
         followed.store();

@@ -56,7 +56,6 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         private @Nullable Long keysVersion;
         private @Nullable Redriven redriven;
         private @Nullable TransactionStamp transaction;
-
         private long user;
         private boolean isAdmitted;
         private boolean hasSmallWindow;
@@ -80,7 +79,6 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             copy.keysVersion = keysVersion;
             copy.redriven = redriven;
             copy.transaction = transaction;
-
             copy.user = user;
             copy.isAdmitted = isAdmitted;
             copy.hasSmallWindow = hasSmallWindow;

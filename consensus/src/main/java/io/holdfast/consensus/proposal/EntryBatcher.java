@@ -207,11 +207,9 @@ public final class EntryBatcher implements EntryProposer {
             if (reply.isDone()) {
                 // Refused at once. The loop continues with the next entry, because recursion could overflow the stack.
                 reply.whenComplete((answer, failure) -> finish(batches, commands, answer, failure));
-
             } else {
                 reply.whenComplete((answer, failure) -> {
                     finish(batches, commands, answer, failure);
-
                     if (commands.isEmpty()) {
                         proposeAppends();
                     } // otherwise the sources propose their next commands, or call proposeAppends

@@ -220,7 +220,6 @@ public final class RatisMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Void> truncate(long index) {
-
         unapplied.removeFrom(index);
         return CompletableFuture.completedFuture(null);
     }

@@ -126,7 +126,6 @@ public final class ReplicaRelay extends ReplicaLeadership implements ReplicaComp
     /**
      * Proposes to forget the records before an offset. Repeat it until {@link #needed} and {@link #progress} show that.
      *
-     * @param progress must be empty below feature level 4
      * @param generation in which the caller has begun to read the ranges. Nothing happens during or after a later restore
      */
     public synchronized void finish(long beforeOffset, RelayProgress progress, long generation) {

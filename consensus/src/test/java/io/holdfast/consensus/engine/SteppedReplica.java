@@ -69,7 +69,6 @@ final class SteppedReplica implements Closeable {
         machine().skip(EntryId.NONE, null);
         log.open(machine().lastApplied().index(), machine().lastApplied().term());
         large = new LargeEntries(LARGE_BYTES, work::add);
-
         entries = new StoredLog(log, machine(), large, new HeldEntries.Loop() {
             @Override
             public void execute(GroupLoop.Task step) {

@@ -76,7 +76,6 @@ class JournalPartitionTest {
         }
 
         stop();
-
         for (PartitionNode node : nodes) {
             node.start();
         }

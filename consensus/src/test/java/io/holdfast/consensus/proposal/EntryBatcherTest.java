@@ -39,7 +39,6 @@ class EntryBatcherTest {
     private final List<PartitionCommand> proposed = new ArrayList<>();
     private final List<CompletableFuture<PartitionReply>> replies = new ArrayList<>();
     private final MemoryShare budget = MemoryShare.of(1 << 20);
-
     private long now;
     private final List<Runnable> timed = new ArrayList<>();
     private boolean hasNoThreads;

@@ -30,7 +30,6 @@ class FailedReadTest {
             trio.replica(1).open(trio.founders(), new WithPayloads());
             trio.awaitLeader();
             List<ReplicatedGroup> all = List.of(trio.replica(0), trio.replica(1), trio.replica(2));
-
             ReplicatedGroup leader = all.stream()
                     .filter(ReplicatedGroup::isReadyLeader)
                     .findFirst()

@@ -44,7 +44,6 @@ class JournalRaftLogTest {
     private final JournalFollower other = new JournalFollower(GroupId.ofPartition(1, 1), peers);
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private JournalSettings settings = JournalSettings.ofSize(64 << 10, Duration.ofDays(1));
-
     private RatisHost host;
 
     @TempDir

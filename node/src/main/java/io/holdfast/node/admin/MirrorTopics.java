@@ -117,7 +117,7 @@ public final class MirrorTopics {
         }
         return definition.getKeysCount() == 0
                 ? command.build()
-                : TopicPlan.withKeys(image, command.build(), definition.getKeysList());
+                : TopicPlan.withKeys(command.build(), definition.getKeysList());
     }
 
     public CompletableFuture<TopicRow> setRole(RequestContext context, TopicRow topic, SetMirrorRoleRequest request) {

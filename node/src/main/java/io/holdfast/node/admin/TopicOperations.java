@@ -125,7 +125,7 @@ public final class TopicOperations {
                     .setEntry(ProjectEntries.checked(request.getName(), request.getEntry()))
                     .build();
         }
-        TopicSettings.checkMessageBytes(image, request.getConfig(), limits);
+        TopicSettings.checkMessageBytes(request.getConfig(), limits);
         List<String> subjects = request.getConfig().getSubjectsList();
         if (request.getConfig().hasStream()) {
             StreamSettings.checkNew(request.getName(), request.getDeadLetters() || request.hasEntry());
@@ -134,7 +134,7 @@ public final class TopicOperations {
         TopicSubjects.checkAccess(access, context, "CreateTopic", List.of(), subjects);
         CreateTopicCommand command = request.getDeadLetters()
                 ? TopicPlan.forDeadLetters(equal)
-                : request.getKeysCount() == 0 ? equal : TopicPlan.withKeys(image, equal, request.getKeysList());
+                : request.getKeysCount() == 0 ? equal : TopicPlan.withKeys(equal, request.getKeysList());
         if (request.getPlanOnly()) {
             SubjectClaims.check(image, request.getName(), subjects);
             TopicRow row = TopicRow.newBuilder()

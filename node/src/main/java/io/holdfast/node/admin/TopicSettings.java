@@ -44,7 +44,7 @@ public final class TopicSettings {
             throw Refusal.invalid("use a dedup window of " + (config.hasStream() ? "up" : "1 s") + " to 100 years");
         }
         if (config.hasCompaction()) {
-            check(image, config.getCompaction());
+            check(config.getCompaction());
         }
         if (config.getPartitioner() == Partitioner.UNRECOGNIZED) {
             throw Refusal.invalid("choose a partitioner that this version knows");
@@ -62,7 +62,7 @@ public final class TopicSettings {
     }
 
     /** Checks a new {@code max_message_bytes}. An earlier one may be above a limit that was lowered since. */
-    static void checkMessageBytes(MetadataImage image, TopicConfig config, Limits limits) {
+    static void checkMessageBytes(TopicConfig config, Limits limits) {
         if (config.getMaxMessageBytes() > limits.topicBatchBytesMax()) {
             throw Refusal.invalid("use a max_message_bytes (max.message.bytes) of at most "
                     + limits.topicBatchBytesMax() + ", or raise limits.batch-size of all nodes");
@@ -87,7 +87,7 @@ public final class TopicSettings {
         }
     }
 
-    private static void check(MetadataImage image, Compaction compaction) {
+    private static void check(Compaction compaction) {
         if (!isWithin(compaction.getAfter(), 0, SECONDS_MAX)) {
             throw Refusal.invalid("set compaction.after to 0 s to 1,000 years");
         }

@@ -120,7 +120,7 @@ final class TopicUpdates {
             ProjectEntries.checked(topic.getName(), request.getEntry());
         }
         if (wanted.getMaxMessageBytes() != topic.getConfig().getMaxMessageBytes()) {
-            TopicSettings.checkMessageBytes(image, wanted, limits);
+            TopicSettings.checkMessageBytes(wanted, limits);
         }
         if (wanted.getPartitioner() != topic.getConfig().getPartitioner()) {
             throw Refusal.invalid("create a new topic for another partitioner: the keys of '" + topic.getName()

@@ -40,7 +40,6 @@ final class ConsumerGroupRequests {
                         "subscribe to topics by name, or by prefix with a * at the end: '" + topic + "' is neither");
             }
         }
-
         GroupNames.checkPlace(request.getInstanceId(), request.getRack());
         if (request.getOwnedCount() > PARTITIONS_MAX) {
             throw Refusal.invalid("report at most " + PARTITIONS_MAX + " owned partitions");

@@ -212,7 +212,6 @@ public final class CoordinatedGroups {
             BiFunction<ConsumerGroupCoordinator, ConsumerGroupCommit, CompletableFuture<List<Boolean>>> write) {
         ConsumerGroupCommit.Builder commit = ConsumerGroupCommit.newBuilder().setMember(member);
         List<Place> places = new ArrayList<>();
-
         offsets.forEach((place, committed) -> {
             places.add(place);
             commit.addOwnerships(OwnedPartition.newBuilder()

@@ -88,7 +88,7 @@ public final class AppendValidator {
         try {
             MetadataImage image = state.image();
             Terms terms = Terms.NONE.withRelay(RelayRules.ofUnchecked(image, group.topicId()));
-            return append(group, List.of(check.acceptStored(image, bytes)), sequence, terms);
+            return append(group, List.of(check.acceptStored(bytes)), sequence, terms);
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -97,8 +97,7 @@ public final class AppendValidator {
     /** Appends a copy of a dead-lettered record. If the dead letter was already redriven, the result is a duplicate. */
     public CompletableFuture<AppendResult> appendCopy(GroupId group, ByteBuffer bytes, Redriven letter) {
         try {
-            return append(
-                    group, List.of(check.acceptStored(state.image(), bytes)), null, Terms.NONE.withRedriven(letter));
+            return append(group, List.of(check.acceptStored(bytes)), null, Terms.NONE.withRedriven(letter));
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -170,7 +169,7 @@ public final class AppendValidator {
 
     /** Validates a batch from a backup. */
     RecordBatch acceptStored(ByteBuffer bytes) {
-        return check.acceptStored(state.image(), bytes);
+        return check.acceptStored(bytes);
     }
 
     /** Restores batches that {@link #acceptStored} has validated to a partition that this node leads. Completes with the new end offset. */
@@ -303,7 +302,6 @@ public final class AppendValidator {
                     + batch.baseSequence() + " in the batch, " + sequence.getProducerId() + ", "
                     + sequence.getFirstSequence() + " in the request");
         }
-
         return new BatchAppend.Sequence(
                 sequence.getProducerId(),
                 sequence.getEpoch(),

@@ -102,7 +102,7 @@ final class BatchCheck {
     }
 
     /** Checks a batch that may come from a log, so that some of its records may be missing. */
-    RecordBatch acceptStored(MetadataImage image, ByteBuffer bytes) {
+    RecordBatch acceptStored(ByteBuffer bytes) {
         RecordBatch batch = new RecordBatch(bytes);
         checkSize(batch, storedBytesMax());
         try {

@@ -57,7 +57,6 @@ public final class PreparedRules {
         if (!PreparedRecord.isMarked(record)) {
             return record;
         }
-
         if (terms.transaction() != null) {
             throw Refusal.invalid("prepare the record outside the transaction");
         }

@@ -46,7 +46,6 @@ final class TransactionalBatches {
         }
         appends.leader(group);
         checkInside(transaction, sequence);
-
         if (scheduled) {
             checkMaySchedule(context);
         }

@@ -4,6 +4,7 @@ import com.google.common.net.HostAndPort;
 import io.holdfast.consensus.raft.ClusterIds;
 import io.holdfast.internal.v1.HelloRequest;
 import io.holdfast.internal.v1.NodeRow;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -15,8 +16,12 @@ import java.util.function.Consumer;
 public final class Greetings {
     private static final int CALLERS_MAX = 1_000;
 
+    /** A running node greets the others each second. */
+    private static final Duration LATELY = Duration.ofSeconds(10);
+
     private final NodeIdentity identity;
     private final Map<Integer, HelloRequest> callers = new ConcurrentHashMap<>();
+    private final Map<Integer, Long> calledNanos = new ConcurrentHashMap<>();
     private volatile Consumer<HelloRequest> onOtherCluster = greeting -> {};
 
     public Greetings(NodeIdentity identity) {
@@ -50,6 +55,7 @@ public final class Greetings {
                 && isAddress(caller.getNodeAddress())
                 && (callers.size() < CALLERS_MAX || callers.containsKey(caller.getNodeId()))) {
             callers.put(caller.getNodeId(), greeting);
+            calledNanos.put(caller.getNodeId(), System.nanoTime());
         }
     }
 
@@ -67,9 +73,12 @@ public final class Greetings {
         return Map.copyOf(callers);
     }
 
-    /** The highest level that a node supports, if it has called this one; otherwise 0. */
-    int featureLevelOf(int nodeId) {
-        return lastOf(nodeId).getFeatureLevel();
+    /** The highest level that a node supports, if it has called this one lately; otherwise 0. */
+    int presentLevelOf(int nodeId) {
+        Long called = calledNanos.get(nodeId);
+        return called != null && System.nanoTime() - called < LATELY.toNanos()
+                ? lastOf(nodeId).getFeatureLevel()
+                : 0;
     }
 
     /** The address of a node that has called this one; empty if it has not. */

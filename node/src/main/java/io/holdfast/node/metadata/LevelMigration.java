@@ -113,7 +113,7 @@ public final class LevelMigration {
     }
 
     private void skip(NodeRow node) {
-        NodeRow.Builder row = SkippedNodes.rowOf(node).toBuilder();
+        NodeRow.Builder row = UnmigratedNodes.rowOf(node).toBuilder();
         if (state.image().clusterNodes().isRemoved(node)) {
             row.setIncarnation(LOST + node.getIncarnation());
         }

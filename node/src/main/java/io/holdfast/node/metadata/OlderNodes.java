@@ -1,6 +1,7 @@
 package io.holdfast.node.metadata;
 
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.raft.ClusterIds;
 import io.holdfast.internal.v1.FollowMetadataRequest;
 import io.holdfast.internal.v1.HelloRequest;
 import io.holdfast.internal.v1.HelloResponse;
@@ -28,7 +29,7 @@ public final class OlderNodes {
      * Asks all these nodes at once, and blocks until each has answered or failed.
      *
      * @param addresses by node id
-     * @return the nodes that have answered
+     * @return the nodes that have answered, unless they belong to another cluster
      * @throws ConfigException if one of them is such a node
      */
     public static Set<Integer> check(
@@ -40,11 +41,13 @@ public final class OlderNodes {
         });
         Set<Integer> answered = new HashSet<>();
         calls.forEach((id, call) -> {
-            NodeRow node = call.exceptionally(failure -> HelloResponse.getDefaultInstance())
-                    .join()
-                    .getNode();
-            if (node.getNodeId() == id) {
-                check(channels, addresses.getOrDefault(id, ""), node);
+            HelloResponse answer = call.exceptionally(failure -> HelloResponse.getDefaultInstance())
+                    .join();
+            if (answer.getNode().getNodeId() == id
+                    && !ClusterIds.differ(
+                            greetings.apply(id).getClusterId(),
+                            answer.getFormation().getClusterId())) {
+                check(channels, addresses.getOrDefault(id, ""), answer.getNode());
                 answered.add(id);
             }
         });

@@ -105,8 +105,7 @@ public final class TopicPlan {
     }
 
     /** @throws Refusal if the ranges do not cover every hash exactly once, with one range per partition */
-    public static CreateTopicCommand withKeys(
-            MetadataImage image, CreateTopicCommand command, List<PartitionKeys> keys) {
+    public static CreateTopicCommand withKeys(CreateTopicCommand command, List<PartitionKeys> keys) {
         int partitions = command.getAssignmentsCount();
         if (command.getConfig().getPartitioner() == Partitioner.PARTITIONER_KAFKA) {
             throw Refusal.invalid("leave out the keys of the partitions: Kafka's partitioner has no ranges of hashes");

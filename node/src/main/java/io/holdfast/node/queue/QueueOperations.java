@@ -52,7 +52,6 @@ public final class QueueOperations implements ReceiveCall.Queues {
 
     private static final long BYTES_MAX = 4 << 20;
     private static final long WAIT_MS_MAX = 3_600_000;
-
     /** Answers are sent this long before the caller's deadline. */
     private static final long EARLY_MS = 20;
 
@@ -274,7 +273,6 @@ public final class QueueOperations implements ReceiveCall.Queues {
         if (request.getSettlementsCount() > SETTLEMENTS_MAX) {
             throw Refusal.invalid("settle at most " + SETTLEMENTS_MAX + " records at a time");
         }
-
         if (request.hasTransaction()) {
             checkTransactional(request);
         }

@@ -91,7 +91,6 @@ final class DecisionOperations {
     }
 
     private ScheduleId parse(String text) {
-
         ScheduleId id = ScheduleId.parse(text);
         if (!id.position().isPrepared()) {
             throw Refusal.invalid("cancel record " + id + ", or wait for its time: it is not prepared");

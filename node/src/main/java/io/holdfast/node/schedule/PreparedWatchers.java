@@ -71,7 +71,6 @@ final class PreparedWatchers {
         return request -> {
             String group = request.getProducerGroup();
             try {
-
                 PreparedRules.checkGroup(group);
             } catch (Refusal refusal) {
                 stream.fail(refusal);

@@ -63,13 +63,13 @@ class TopicPlanTest {
         CreateTopicCommand topic = TopicPlan.plan(image(1), 1, withDown(id -> false), "t", 3, 1, 100);
 
         if (valid) {
-            assertThat(TopicPlan.withKeys(image(1), topic, keys)
+            assertThat(TopicPlan.withKeys(topic, keys)
                             .getAssignments(1)
                             .getParent()
                             .getPartition())
                     .isEqualTo(parent);
         } else {
-            assertThatThrownBy(() -> TopicPlan.withKeys(image(1), topic, keys)).isInstanceOf(Refusal.class);
+            assertThatThrownBy(() -> TopicPlan.withKeys(topic, keys)).isInstanceOf(Refusal.class);
         }
     }
 

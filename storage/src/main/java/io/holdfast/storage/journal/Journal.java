@@ -138,7 +138,6 @@ public final class Journal implements Closeable {
         OptionalLong flushed = FlushedMark.find(folder);
         JournalRecovery.Result found =
                 new JournalRecovery(folder, files, ends.read(), new LogReplay(this, hasVotes)).run(flushed);
-
         sequence = found.next();
         beginsNewFile = true;
         if (!found.findings().isEmpty()) {

@@ -66,7 +66,6 @@ final class LogReplay {
     private void replay(BatchRecords.Parsed parsed) {
         UUID group = parsed.group();
         if (parsed instanceof BatchRecords.End end) {
-
             endsWith(group, end.index(), end.term());
         } else if (parsed instanceof BatchRecords.Truncate truncate) {
             log(group).replayTruncate(truncate.from());

@@ -25,7 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class RaftLogFiles {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLogFiles.class);
     private static final int PIECE_BYTES = 128 << 10;
-
     private static final String CURRENT = "current";
 
     private RaftLogFiles() {}

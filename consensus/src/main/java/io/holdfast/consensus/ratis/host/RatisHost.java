@@ -83,7 +83,6 @@ public final class RatisHost implements GroupHost, Closeable {
     private final MeasuredMemory writeBuffers;
     private final MemoryShare entryMemory;
     private final AtomicLong committedEntryBytes = new AtomicLong();
-
     private final RatisJournal journal;
     /** Null while the metadata group is closed. Only its log is in Ratis' files. */
     private volatile @Nullable FileLogFlushes metadataFlushes;
@@ -347,7 +346,6 @@ public final class RatisHost implements GroupHost, Closeable {
     /** Closes the local replica. Its Raft log and votes stay on disk. */
     void close(GroupId group) throws IOException {
         accepted.remove(group);
-
         RaftServer server = serverOf(RatisIds.of(group));
         LogEviction.end(server, RatisIds.of(group));
         await(server.groupManagementAsync(GroupManagementRequest.newRemove(

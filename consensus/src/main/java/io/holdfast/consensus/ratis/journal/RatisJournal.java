@@ -91,7 +91,6 @@ public final class RatisJournal implements Closeable {
         if (running == null) {
             Journal journal = Journal.openWithoutVotes(folder, setup.settings);
             journal.holdAtMost(0); // each open log has its new entries in memory
-
             journal.limitIndex(indexMemory.bytesMax());
             releaseClosed(journal);
             running = new JournalWriter(journal, this::shrink, setup.onFailure, workers);

@@ -1,7 +1,6 @@
 package io.holdfast.node.subject.live;
 
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
 import io.holdfast.internal.v1.LinkBatch;
 import io.holdfast.internal.v1.LinkRequest;
 import io.holdfast.internal.v1.LinkResponse;
@@ -22,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class LinkDialer {
     private static final long RETRY_MS_MIN = 50;
     private static final long RETRY_MS_MAX = 1_000;
-    /** For a node whose version has no live messages. It invites this one after its upgrade. */
-    private static final long RETRY_MS_UNSUPPORTED = 30_000;
 
     private static final long ANSWER_MS = 5_000;
 
@@ -38,8 +35,6 @@ final class LinkDialer {
     private @Nullable Attempt attempt;
     private @Nullable Future<?> retry;
     private long retryMs = RETRY_MS_MIN;
-    /** During an attempt, whose failure may then be outdated. */
-    private boolean wasInvited;
 
     private boolean isClosed;
 
@@ -62,7 +57,6 @@ final class LinkDialer {
     /** Begins an attempt, unless a stream is open or opening. */
     synchronized void dialNow() {
         retryMs = RETRY_MS_MIN;
-        wasInvited = attempt != null;
         if (attempt == null) {
             dialAfter(0);
         }
@@ -95,14 +89,12 @@ final class LinkDialer {
         next.start();
     }
 
-    private synchronized void dialAgain(boolean wasLinked, Status status) {
+    private synchronized void dialAgain(boolean wasLinked) {
         attempt = null;
         if (wasLinked) {
             retryMs = RETRY_MS_MIN;
         }
-        boolean isUnsupported = status.getCode() == Status.Code.UNIMPLEMENTED && !wasInvited;
-        wasInvited = false;
-        dialAfter(isUnsupported ? RETRY_MS_UNSUPPORTED : retryMs);
+        dialAfter(retryMs);
         retryMs = Math.min(2 * retryMs, RETRY_MS_MAX);
     }
 
@@ -149,7 +141,7 @@ final class LinkDialer {
         private void closed(Throwable cause) {
             ended();
             peer.unreachable();
-            dialAgain(isAttached(), Status.fromThrowable(cause));
+            dialAgain(isAttached());
         }
 
         @Override

@@ -59,7 +59,6 @@ public final class OnDemandTopic {
     }
 
     private CreateTopicCommand plan(MetadataImage image) {
-
         return TopicPlan.planOwn(image, node.metadata().voters(), node.state(), name, partitions, 0, partitions)
                 .toBuilder()
                 .setConfig(config)

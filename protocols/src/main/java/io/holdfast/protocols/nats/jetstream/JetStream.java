@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What the clients of JetStream on one node share. Any thread. */
 public final class JetStream implements AutoCloseable {
-
     private static final int CACHED_BYTES_MAX = 1 << 20;
 
     final GatewayContext gateway;

@@ -51,7 +51,7 @@ public final class ResourceLookup {
         return current().thenCompose(ok -> subscription(context, name));
     }
 
-    /** Completes when this node knows all earlier changes. */
+    /** Completes when this node knows all earlier changes, on a thread that may block. */
     public CompletableFuture<Void> current() {
         return catalog.refreshed().thenRunAsync(() -> {}, executor);
     }

@@ -72,7 +72,6 @@ final class ChannelCommit {
 
     private CompletableFuture<Void> write(TransactionRef transaction) {
         TransactionSender sender = new TransactionSender(parts.router().producer(), transaction);
-
         // Delayed copies come last, because a batch has only one kind.
         return CompletableFuture.allOf(
                 storeInside(sender, copy -> !isDelayed(copy)),

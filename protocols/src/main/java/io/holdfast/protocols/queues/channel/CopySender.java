@@ -116,7 +116,6 @@ public final class CopySender {
         private final List<MessageCopy> copies;
         private final @Nullable String sendId;
         private final CompletableFuture<PublishOutcome> outcome;
-
         private final boolean isOutcomeQuick;
         private final CompletableFuture<Void> begun = new CompletableFuture<>();
 
@@ -135,7 +134,6 @@ public final class CopySender {
             this.copies = copies;
             this.sendId = sendId;
             this.outcome = outcome;
-
             this.isOutcomeQuick = isOutcomeQuick;
             open = copies.size() + 1;
         }

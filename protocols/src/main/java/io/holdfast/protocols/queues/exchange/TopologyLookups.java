@@ -23,7 +23,6 @@ public final class TopologyLookups {
     private TopologyLookups() {}
 
     static Namespace namespace(MetadataImage image, String name) {
-
         Namespace namespace = image.namespaces().get(name);
         if (namespace == null) {
             throw Refusal.of(

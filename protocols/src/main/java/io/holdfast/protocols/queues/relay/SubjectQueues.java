@@ -37,7 +37,6 @@ public final class SubjectQueues implements BoundQueues, AutoCloseable {
     public static SubjectQueues serve(BrokerContext parts, AppendValidator appends) {
         SubjectQueues queues = new SubjectQueues(parts, appends);
         parts.router().serve(queues);
-
         return queues;
     }
 

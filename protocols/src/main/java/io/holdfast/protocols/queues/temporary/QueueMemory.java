@@ -38,7 +38,6 @@ final class QueueMemory {
     private final QueueClock clock;
     private final TemporaryMetrics metrics;
     private final FanoutMemory node;
-
     private final Map<List<String>, Tenant> tenants =
             new MapMaker().weakValues().makeMap();
     private final AtomicLong nextWarning = new AtomicLong();
@@ -48,7 +47,6 @@ final class QueueMemory {
         this.limits = limits;
         this.clock = clock;
         this.metrics = metrics;
-
         node = new FanoutMemory(share.limitTo(limits.nodeBytesMax()), clock::now);
         metrics.gauge("bytes", node::used);
     }

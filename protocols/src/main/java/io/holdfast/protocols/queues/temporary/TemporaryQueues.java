@@ -129,7 +129,6 @@ public final class TemporaryQueues implements QueueReader, AutoCloseable {
     private CompletableFuture<Added> offer(DeclaredQueue queue, BrokerMessage message, Duration delay) {
         return on(queue, access -> access.add(message, delay)).handle((isStored, failure) -> {
             if (failure == null) {
-
                 return isStored
                         ? Added.STORED
                         : QueueSettings.rejectsWhenFull(queue.getDeclaration()) ? Added.REFUSED : Added.NO_ROOM;

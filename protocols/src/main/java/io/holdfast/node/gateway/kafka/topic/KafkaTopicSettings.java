@@ -28,7 +28,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,9 +44,6 @@ final class KafkaTopicSettings {
     private static final long MILLIS_MAX = GatewaySettings.DURATION_MS_MAX;
     /** Larger sizes are no limit. The numbers of JavaScript are exact up to here. */
     static final long BYTES_MAX = 1L << 53;
-
-    private static final Set<String> OF_RETENTION = Set.of(RETENTION_MS, RETENTION_BYTES);
-    private static final Set<String> OF_COMPACTION = Set.of(TOMBSTONES_MS, COMPACTION_LAG_MS, COMPACTION_DELAY_MS);
 
     private KafkaTopicSettings() {}
 

@@ -106,7 +106,6 @@ final class SessionClaims {
         String user = context.principal().kind() == Principal.Kind.USER
                 ? context.principal().name()
                 : "";
-
         SessionClaim.Builder claim = SessionClaim.newBuilder()
                 .setRepeatsRefused(request.repeatsRefused())
                 .setUser(user)

@@ -90,7 +90,6 @@ class SubscriptionTableTest {
 
     @Test
     void shouldWriteOnlyThePageThatHasChangedAndFillItAgain() {
-
         List<ActiveSubscription> all = IntStream.range(0, 2_000)
                 .mapToObj(i -> add("a/+/" + i, Qos.AT_LEAST_ONCE, 0))
                 .toList();

@@ -18,11 +18,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps Raft away from the nodes without which a {@link LevelMigration} has gone on. If such a node starts with its old version, it opens its
+ * Keeps Raft away from the nodes whose directories a version below {@link FeatureLevel#SERVED} may still open. Such a version opens its
  * partitions before it learns the level and stops, and would apply their new entries wrongly. Any thread.
  */
-public final class SkippedNodes {
-    /** Follows the version in the node's row, because older versions must be able to apply the row. Its next registration removes it. */
+public final class UnmigratedNodes {
+    /** Follows the version in the node's row, because older versions must be able to apply the row. The node removes it when its directory has the level. */
     private static final String MARK = " (not upgraded)";
 
     private final ClusterState state;
@@ -32,17 +32,25 @@ public final class SkippedNodes {
     /** Spares each write to a socket the search through all nodes. */
     private record Marked(ClusterNodes among, List<NodeRow> rows) {}
 
-    public SkippedNodes(ClusterState state, Greetings greetings) {
+    public UnmigratedNodes(ClusterState state, Greetings greetings) {
         this.state = state;
         this.greetings = greetings;
     }
 
-    /** The row that lets the level rise without this node. */
-    static NodeRow rowOf(NodeRow node) {
+    /** The row of such a node that lets the level rise. */
+    public static NodeRow rowOf(NodeRow node) {
         return node.toBuilder()
-                .setFeatureLevel(FeatureLevel.SERVED)
+                .setFeatureLevel(Math.max(node.getFeatureLevel(), FeatureLevel.SERVED))
                 .setVersion(node.getVersion() + MARK)
                 .build();
+    }
+
+    public static boolean existIn(MetadataImage image) {
+        return image.nodes().values().stream().anyMatch(UnmigratedNodes::isMarked);
+    }
+
+    private static boolean isMarked(NodeRow node) {
+        return node.getVersion().endsWith(MARK);
     }
 
     /** Whether the requests of the Raft peer of this name must be refused. */
@@ -50,10 +58,10 @@ public final class SkippedNodes {
         return any(node -> MetadataImage.peer(node).name().equals(peer));
     }
 
-    /** The greeting of an upgraded node counts too, because its registration can need its own vote. */
+    /** A node that runs a newer version now is left out, because the migration and its registration can need its vote. */
     private boolean any(Predicate<NodeRow> matches) {
         for (NodeRow node : markedRows()) {
-            if (matches.test(node) && greetings.featureLevelOf(node.getNodeId()) < FeatureLevel.SERVED) {
+            if (matches.test(node) && greetings.presentLevelOf(node.getNodeId()) < FeatureLevel.SERVED) {
                 return true;
             }
         }
@@ -68,7 +76,7 @@ public final class SkippedNodes {
             known = new Marked(
                     nodes,
                     nodes.rows().values().stream()
-                            .filter(node -> node.getVersion().endsWith(MARK))
+                            .filter(UnmigratedNodes::isMarked)
                             .toList());
             marked = known;
         }
