@@ -485,14 +485,14 @@ class JetStreamIT {
                     () -> other.client().streams().describe(name).endOffset() == 5);
         }
 
-        String said =
-                name.equals("planned") ? other.promote(site, name) : other.run(0, "mirror promote --force " + name);
+        if (name.equals("planned")) {
+            other.promote(site, name);
+        } else {
+            other.run(0, "mirror promote --force " + name);
+        }
 
         JetStreamUser copy = user(other, 1, name);
         assertThat(copy.work("c", (int) copy.messages())).contains(1L, 4L, 5L);
-        said.lines()
-                .filter(line -> line.contains("run: holdfast "))
-                .forEach(line -> other.run(0, line.replaceFirst(".*run: holdfast ", "")));
         assertThat(other.client().topics().get(name).config().stream())
                 .isEqualTo(site.client().topics().get(name).config().stream());
     }

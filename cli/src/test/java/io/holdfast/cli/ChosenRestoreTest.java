@@ -27,6 +27,7 @@ import io.holdfast.client.QueueLeases;
 import io.holdfast.client.SeekTarget;
 import io.holdfast.client.SettledRetention;
 import io.holdfast.client.Settlement;
+import io.holdfast.client.StreamConfig;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
@@ -42,6 +43,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -54,6 +56,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Restores of a chosen time or backup, and into a cluster that differs from the one of the backup. */
 @Tag("ci")
 class ChosenRestoreTest {
+    private static final StreamConfig THREE_JOBS = StreamConfig.builder()
+            .settled(SettledRetention.WORK_QUEUE)
+            .recordsMax(3)
+            .build();
+
     private static Node node;
     private static HoldfastClient client;
 
@@ -599,7 +606,61 @@ class ChosenRestoreTest {
     }
 
     @Test
-    void shouldRemoveOnlyTheSizeLimitThatTheCopyOfACompactedTopicExceeds() throws IOException {
+    void shouldCountOnlyNewRecordsForTheSizeLimitOfACompactedCopy() throws IOException {
+        backUpReplacedRecords();
+
+        assertThat(backup("restore").err()).doesNotContain("now delete");
+
+        assertThat(client.topics().get("larger").config().retainBytes()).isEqualTo(3_000);
+        send(ProducerRecord.of("larger", new byte[] {3}, new byte[2_000]));
+        assertThat(client.mirrors().retainedFrom("larger")).containsExactly(0L);
+        send(ProducerRecord.of("larger", new byte[] {4}, new byte[2_000]));
+        await(() -> values("larger").size() == 1);
+    }
+
+    @Test
+    void shouldCountTheRecordsOfACopyForItsSizeLimitOnceItIsCompacted(@TempDir Path data) throws Exception {
+        backUpReplacedRecords();
+        try (Node other = OneNode.start(data, OneNode.newHost(), "storage.compaction-lag=1s");
+                HoldfastClient restored = HoldfastClient.connect(other.address())) {
+            CommandRun.output("backup", "restore", folder.toString(), "-a", other.address());
+            Duration soon = Duration.ofSeconds(1);
+
+            restored.topics()
+                    .update(
+                            "larger",
+                            config -> config.compaction(new Compaction(Duration.ZERO, soon, soon))
+                                    .retainBytes(1_500));
+
+            await(() -> StoredState.values(restored, "larger").size() == 1);
+        }
+    }
+
+    @Test
+    void shouldRemoveOnlyTheExceededLimitsInAClusterThatCanHaveOlderNodes(@TempDir Path data) throws Exception {
+        Instant at = backUpFinishedJobs();
+        backUpReplacedRecords();
+        try (Node old = OneNode.start(
+                        FixturesTest.unzip(data, 4, "ratis-stopped"), OneNode.newHost(), "partitions.engine=ratis");
+                HoldfastClient restored = HoldfastClient.connect(old.address())) {
+            String restore = "backup restore " + folder + " -a " + old.address();
+
+            assertThat(CommandRun.of((restore + " --topic=larger --topic=fitting").split(" "))
+                            .out())
+                    .asString(UTF_8)
+                    .contains("holdfast topic update larger --retain-bytes 3000");
+            assertThat(restored.topics().get("larger").config().retainBytes()).isZero();
+            assertThat(restored.topics().get("fitting").config().retainBytes()).isEqualTo(1_000_000);
+            assertThat(StoredState.values(restored, "larger")).hasSize(4);
+            assertThat(CommandRun.of((restore + " --topic=work=copy --at=" + at).split(" "))
+                            .out())
+                    .asString(UTF_8)
+                    .contains("holdfast topic update copy --retain-records 3");
+        }
+    }
+
+    /** Two topics with two keys in four records. Those of the topic "larger" exceed its limit. */
+    private void backUpReplacedRecords() throws IOException {
         Map.of("larger", 987_654_321L, "fitting", 1_000_000L).forEach((topic, bytes) -> {
             client.topics()
                     .create(
@@ -609,20 +670,74 @@ class ChosenRestoreTest {
                                     .retainBytes(bytes)
                                     .build());
             for (byte key : new byte[] {1, 2, 2, 2}) {
-                send(ProducerRecord.of(topic, new byte[] {key}, new byte[1]));
+                send(ProducerRecord.of(topic, new byte[] {key}, new byte[1_000]));
             }
         });
         backup("create");
         clear();
-        ResumedRestoreTest.replaceInBackup(folder, "987654321", "100");
+        ResumedRestoreTest.replaceInBackup(folder, "987654321", "3000");
+    }
 
-        CommandRun restore = backup("restore");
+    @Test
+    void shouldKeepTheLimitAndTheWaitingJobOfAStreamWithFinishedJobs() {
+        Instant at = backUpFinishedJobs();
 
-        assertThat(restore.out()).asString(UTF_8).contains("holdfast topic update larger --retain-bytes 100");
-        assertThat(restore.err()).doesNotContain("now delete");
-        assertThat(client.topics().get("larger").config().retainBytes()).isZero();
-        assertThat(client.topics().get("fitting").config().retainBytes()).isEqualTo(1_000_000);
-        assertThat(values("larger")).hasSize(4);
+        backup("restore", "--at=" + at);
+
+        assertThat(client.topics().get("work").config().stream()).isEqualTo(THREE_JOBS);
+        write("work", "f", "g", "h");
+        assertThat(client.streams().describe("work").firstOffset()).isZero();
+
+        for (int i = 0; i < 6; i++) { // the original would have removed all older jobs too
+            write("work", "new");
+        }
+        await(() -> client.streams().describe("work").records() == 3);
+    }
+
+    @Test
+    void shouldKeepTheWaitingJobInTheCopyOfAStreamWithFinishedJobs() {
+        backup("restore", "--at=" + backUpFinishedJobs());
+        backup("create");
+        clear();
+
+        backup("restore");
+
+        write("work", "f");
+        assertThat(client.streams().describe("work").firstOffset()).isZero();
+    }
+
+    @Test
+    void shouldApplyTheLimitOfAStreamAtOnceAfterTheRestoreOfOneBackup() {
+        backUpFinishedJobs();
+
+        backup("restore");
+
+        write("work", "f");
+        assertThat(client.streams().describe("work").records()).isEqualTo(3);
+    }
+
+    /** Returns a time between two backups. The first job waits, and two others were finished and replaced since the first backup. */
+    private Instant backUpFinishedJobs() {
+        client.topics().create("work", TopicConfig.builder().stream(THREE_JOBS).build());
+        client.queueGroups().create("work", "g", QueueGroupConfig.builder().build());
+        write("work", "a", "b", "c");
+        backup("create");
+        QueueLeases leases = client.queueLeases("work", "g", "worker");
+        leases.poll(3, Duration.ofSeconds(30), null).stream()
+                .skip(1)
+                .forEach(job -> leases.settle(job, Settlement.Outcome.ACCEPT, null, ""));
+        await(() -> client.streams().describe("work").records() == 1);
+        write("work", "d", "e");
+        Instant at = moment();
+        backup("create");
+        clear();
+        return at;
+    }
+
+    private static void await(BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            LockSupport.parkNanos(20_000_000);
+        }
     }
 
     @Test

@@ -456,7 +456,7 @@ class PromotedStateTest {
     }
 
     @Test
-    void shouldRemoveTheSizeLimitThatACompactedMirrorExceeds() throws Exception {
+    void shouldKeepTheSizeLimitThatACompactedMirrorExceeds() throws Exception {
         List<String> topics = List.of("planned", "forced");
         for (String topic : topics) {
             main.run("topic create " + topic + " --compact --protect-unsettled");
@@ -476,8 +476,11 @@ class PromotedStateTest {
         standby.run("mirror promote forced --force");
         standby.takeOver(main, "planned");
 
-        assertThat(topics)
-                .allMatch(topic -> standby.client.topics().get(topic).config().retainBytes() == 0);
+        for (String topic : topics) {
+            assertThat(standby.client.topics().get(topic).config().retainBytes())
+                    .isEqualTo(100);
+            assertThat(standby.client.mirrors().retainedFrom(topic)).containsExactly(0L);
+        }
     }
 
     @Test

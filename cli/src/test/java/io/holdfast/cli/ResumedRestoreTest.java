@@ -208,7 +208,7 @@ class ResumedRestoreTest {
     static void replaceInBackup(Path folder, String text, String by) throws IOException {
         try (Stream<Path> files = Files.list(folder.resolve("backups"))) {
             Path file = files.filter(one -> one.toString().endsWith(".json"))
-                    .findFirst()
+                    .max(Path::compareTo)
                     .orElseThrow();
             ObjectMapper json = new ObjectMapper();
             ObjectNode sealed =

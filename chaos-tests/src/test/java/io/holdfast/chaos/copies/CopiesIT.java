@@ -10,7 +10,6 @@ import io.holdfast.record.WallClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -80,18 +79,9 @@ class CopiesIT {
             copy.run("mirror promote --quiet-time 1ms" + all);
 
             history.compare(original, copy);
-            copy.run("mirror verify" + all + " --except " + Site.PRIVATE + "*" + exceptLifted(source, copy));
+            copy.run("mirror verify" + all + " --except " + Site.PRIVATE + "*");
             history.use(copy);
         }
-    }
-
-    /** The command reports a size limit that the promotion has removed. The views have compared these topics. */
-    private static String exceptLifted(Site source, Site copy) {
-        return source.commonTopics().stream()
-                .filter(topic -> topic.config().retainBytes()
-                        != copy.client().topics().get(topic.name()).config().retainBytes())
-                .map(topic -> " --except " + topic.name())
-                .collect(Collectors.joining());
     }
 
     private static AutoCloseable inBackground(Runnable command) {

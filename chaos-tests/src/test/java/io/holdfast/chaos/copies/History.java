@@ -20,6 +20,7 @@ final class History {
     private final Site source;
     private final String name;
     private final SplittableRandom random;
+    private final boolean hasReplacedRecords;
     private int steps;
 
     History(Way way, long seed, Site source) {
@@ -32,6 +33,10 @@ final class History {
         random = new SplittableRandom(seed);
         System.out.println(name);
         RetentionWitness.create(source);
+        hasReplacedRecords = way != Way.RECOVERY;
+        if (hasReplacedRecords) {
+            ReplacedRecords.create(source);
+        }
     }
 
     /** Makes some more changes. */
@@ -61,6 +66,9 @@ final class History {
     /** Returns what clients see at the end. */
     View finish() throws Exception {
         parts.forEach(Part::finish);
+        if (hasReplacedRecords) {
+            ReplacedRecords.compact(source);
+        }
         return viewAtRest(source);
     }
 

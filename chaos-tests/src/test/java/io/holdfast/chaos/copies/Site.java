@@ -1,6 +1,7 @@
 package io.holdfast.chaos.copies;
 
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
+import static io.holdfast.chaos.RunningCluster.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +19,7 @@ import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.RecordPosition;
 import io.holdfast.client.Topic;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.record.Compression;
 import io.holdfast.record.RecordHeader;
 import java.io.IOException;
@@ -44,9 +46,15 @@ final class Site implements AutoCloseable {
     Site(int nodes) throws IOException {
         cluster = EmbeddedCluster.startWith(
                 nodes,
-                List.of(RunningCluster.MQTT, RunningCluster.KAFKA, RunningCluster.ROCKETMQ, RunningCluster.PULSAR));
+                List.of(
+                        RunningCluster.MQTT,
+                        RunningCluster.KAFKA,
+                        RunningCluster.ROCKETMQ,
+                        RunningCluster.PULSAR,
+                        "storage.compaction-lag=1s"));
         client = HoldfastClient.connect(
                 ClientSettings.builder(address()).requestTimeout(PATIENCE).build());
+        await("the feature level", PATIENCE, () -> client.cluster().describe().featureLevel() == FeatureLevel.KNOWN);
     }
 
     EmbeddedCluster cluster() {

@@ -108,13 +108,7 @@ final class TopicPart implements Part {
         TopicAdmin topics = site.client().topics();
         for (Topic topic : site.visibleTopics()) {
             String name = topic.name();
-            TopicConfig config = topic.config();
-            if (config.compaction() != null && config.retainBytes() > 0) {
-                // Whether a copy keeps it depends on when each cluster compacts.
-                view.putOptional("size limit of " + name, config.retainBytes());
-                config = config.toBuilder().retainBytes(0).build();
-            }
-            view.put("settings of " + name, config + ", dead letters: " + topic.deadLetters());
+            view.put("settings of " + name, topic.config() + ", dead letters: " + topic.deadLetters());
             view.putAll("keys of " + name, topics.partitions(name).stream().map(PartitionDescription::keys));
             view.putAll(
                     "ends of " + name,

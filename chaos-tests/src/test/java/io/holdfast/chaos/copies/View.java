@@ -17,17 +17,11 @@ final class View {
     private static final long SKIP = 1_000_000_000;
 
     private final Map<String, List<String>> facts = new TreeMap<>();
-    private final Set<String> optional = new HashSet<>();
+
     private final Set<String> minimal = new HashSet<>();
 
     void put(String name, Object fact) {
         putAll(name, Stream.of(fact));
-    }
-
-    /** A copy may lack this fact, but must not have another one instead. */
-    void putOptional(String name, Object fact) {
-        put(name, fact);
-        optional.add(name);
     }
 
     void putAll(String name, Stream<?> items) {
@@ -49,7 +43,6 @@ final class View {
     List<String> differences(View copy) {
         return new TreeSet<>(Sets.union(facts.keySet(), copy.facts.keySet()))
                 .stream()
-                        .filter(name -> copy.facts.containsKey(name) || !optional.contains(name))
                         .filter(name -> !Objects.equals(facts.get(name), copy.facts.get(name)))
                         .filter(name -> !minimal.contains(name)
                                 || !copy.facts.getOrDefault(name, List.of()).containsAll(facts.get(name)))

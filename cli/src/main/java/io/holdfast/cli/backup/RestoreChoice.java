@@ -168,9 +168,9 @@ record RestoreChoice(
                 .toList();
     }
 
-    /** Whether the topic's log can have the commits of its prepared records. Only an atomic cut excludes that. */
-    boolean mayHaveCommitted(TopicPart topic) {
-        return records.hasPrepared(topic.name()) && (CutPart.in(records).time().isEmpty() || isBetweenBackups(topic));
+    /** Whether the topic's log can be newer than its positions and its schedule. Only one atomic cut excludes that. */
+    boolean hasNewerLog(TopicPart topic) {
+        return CutPart.in(records).time().isEmpty() || sourcesOf(topic).stream().anyMatch(Source::isLater);
     }
 
     List<Source> sourcesOf(TopicPart topic) {

@@ -220,7 +220,7 @@ final class RestoreRun {
     }
 
     private void promote(SavedTopic topic, MirroredTopic to) {
-        if (choice.mayHaveCommitted(topic.part())) {
+        if (choice.records().hasPrepared(topic.part().name()) && choice.hasNewerLog(topic.part())) {
             new PreparedCommits(client, to.status().topic()).removeCommitted();
         }
         if (topic.config().stream() != null) {

@@ -50,9 +50,10 @@ record SavedTopic(TopicPart part, RestoreChoice choice, TopicConfig config) {
     MirroredTopic described(String cluster, List<BackupCut.Queue> groups) {
         CutPart cut = CutPart.in(isRenamed() ? null : choice.records());
         Topic topic = new Topic(name(), part.topicId(), config, holdsDeadLetters(), 0);
+        String source = BackupSources.of(cluster, part.topicId());
         return new MirroredTopic(
                 new MirrorStatus(topic, MirrorStatus.Role.NONE, 0, "", 0, List.of(), null),
-                BackupSources.of(cluster, part.topicId()),
+                choice.hasNewerLog(part) ? BackupSources.withNewerLog(source) : source,
                 MirrorAdmin.definition(
                         config,
                         keys(),

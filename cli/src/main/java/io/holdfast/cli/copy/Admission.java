@@ -1,19 +1,22 @@
 package io.holdfast.cli.copy;
 
 import io.holdfast.cli.Output;
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.SettledRetention;
 import io.holdfast.client.StreamConfig;
 import io.holdfast.client.StreamState;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * The last step of every promotion and restore. A copy can have records that its original has removed: replaced ones in a compacted topic,
- * and finished jobs in a stream. They count for its limits, which would then delete older records that the original has. So the copy loses
- * these limits before it admits clients.
+ * and finished jobs in a stream. Nodes of version 0.3 count them for its limits, and would delete older records that the original has. So
+ * the copy loses these limits if its cluster can have such nodes.
  *
  * @param isLogNewer whether the records of the copy are newer than the positions of its groups
  * @param isPlan whether to only print what would change
@@ -36,16 +39,28 @@ public record Admission(HoldfastClient client, boolean isLogNewer, boolean isPla
 
     private void liftLimits(String topic, TopicConfig config) {
         StreamConfig stream = config.stream();
-        if (stream != null && stream.settled() != SettledRetention.KEEP && isLogNewer) {
+        if (stream != null && stream.settled() != SettledRetention.KEEP && isLogNewer && mayHaveOldNodes()) {
             liftLimitsOfStream(topic, stream);
         } else if (config.compaction() != null
                 && config.retainBytes() > 0
+                && mayHaveOldNodes()
                 && client.mirrors().mayExceedSizeLimit(topic)) {
             lift(
                     topic,
                     "it is compacted",
                     List.of("--retain-bytes " + config.retainBytes()),
                     () -> client.mirrors().removeSizeLimit(client.mirrors().describe(topic)));
+        }
+    }
+
+    private boolean mayHaveOldNodes() {
+        try {
+            return client.cluster().describe().featureLevel() < FeatureLevel.FIFTH;
+        } catch (HoldfastException e) {
+            if (e.reason() != ErrorReason.PERMISSION_DENIED) {
+                throw e;
+            }
+            return true; // the restore of a topic needs no permission on the cluster
         }
     }
 

@@ -70,7 +70,11 @@ public record PartitionComponents(
 
     List<ReplicaComponent> of(PartitionReplica replica) {
         ReplicaSubjects subjects = new ReplicaSubjects(replica.log());
-        ReplicaStream stream = new ReplicaStream(replica, topics, TopicRole.COPY::isOf);
+        ReplicaStream stream = new ReplicaStream(
+                replica,
+                topics,
+                TopicRole.COPY::isOf,
+                () -> replica.log().mirror().getPromotedAt());
         return List.<ReplicaComponent>of(
                 subjects,
                 stream,

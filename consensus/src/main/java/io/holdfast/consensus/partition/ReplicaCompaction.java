@@ -98,6 +98,14 @@ public final class ReplicaCompaction implements ReplicaComponent {
         return replica.ask(open -> open.log().hasWaste(open.compactedTo()), hibernated -> false);
     }
 
+    /** Whether the files of this replica are rid of all replaced records and tombstones before an offset. A log's last record stays. */
+    public boolean isCleanBefore(long offset) {
+        CompactionState state = state();
+        return state.getCompactedTo() >= offset
+                && state.getTombstonesGoneTo() >= offset - 1
+                && !replica.ask(open -> open.log().hasWasteBefore(offset), hibernated -> false);
+    }
+
     /**
      * Rewrites some files of this replica without the removed records. Does nothing if the replica is hibernated.
      *

@@ -13,20 +13,26 @@ import io.holdfast.internal.v1.StreamRefusal;
 import io.holdfast.internal.v1.StreamReply;
 import io.holdfast.internal.v1.StreamRules;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.record.BackupSources;
 import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.DescribeStreamResponse;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.Mirror;
+import io.holdfast.v1.SettledRetention;
 import io.holdfast.v1.StreamConfig;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -46,15 +52,24 @@ public final class ReplicaStream implements ReplicaComponent {
     private final Replica replica;
     private final LongFunction<@Nullable TopicRow> topics;
     private final Predicate<TopicRow> isReadOnly;
+    private final LongSupplier promotedAt;
 
     /** Null until the node knows the topic. */
     private volatile @Nullable Boolean isStream;
 
-    /** @param topics finds a topic by its id */
-    public ReplicaStream(Replica replica, LongFunction<@Nullable TopicRow> topics, Predicate<TopicRow> isReadOnly) {
+    /**
+     * @param topics finds a topic by its id
+     * @param promotedAt where the log ended at its last promotion
+     */
+    public ReplicaStream(
+            Replica replica,
+            LongFunction<@Nullable TopicRow> topics,
+            Predicate<TopicRow> isReadOnly,
+            LongSupplier promotedAt) {
         this.replica = replica;
         this.topics = topics;
         this.isReadOnly = isReadOnly;
+        this.promotedAt = promotedAt;
     }
 
     public boolean isStream() {
@@ -77,13 +92,28 @@ public final class ReplicaStream implements ReplicaComponent {
                     .clearRecordsMax()
                     .clearBytesMax()
                     .clearAgeMax()
-                    .clearFirstOffset();
+                    .clearFirstOffset()
+                    .clearSettled();
+        } else if (topic.hasMirror() && config.getSettledValue() > SettledRetention.SETTLED_RETENTION_KEEP_VALUE) {
+            config = withRoomForCopiedJobs(config.build(), topic.getMirror()).toBuilder();
         }
         return StreamRules.newBuilder()
                 .setVersion(topic.getVersion())
                 .setTopic(topic.getName())
                 .setConfig(config)
                 .build();
+    }
+
+    /** Takes no lock, because each entry needs the rules. */
+    private StreamConfig withRoomForCopiedJobs(StreamConfig set, Mirror mirror) {
+        boolean isForced = mirror.getSkip() > 0 && !mirror.getSource().isEmpty();
+        boolean isLogNewer = isForced || BackupSources.hasNewerLog(mirror.getSource());
+        AtomicReference<CopiedJobs> jobs = new AtomicReference<>();
+        replica.number(StreamTable.TYPE, table -> {
+            jobs.set(table.jobs());
+            return 0;
+        });
+        return Objects.requireNonNull(jobs.get()).withRoom(set, promotedAt.getAsLong(), isLogNewer);
     }
 
     @Override

@@ -46,6 +46,7 @@ public final class StreamTable implements ReplicatedTable {
     private volatile long dueMs;
     private volatile long changedBytes;
     private volatile boolean wasFull;
+    private volatile CopiedJobs jobs;
 
     private StreamTable(ComponentRows rows) throws IOException {
         byte[] stored = rows.get(rows.headKey());
@@ -58,6 +59,7 @@ public final class StreamTable implements ReplicatedTable {
         lastId = head.getLastId();
         lastAppendMs = head.getLastAppendMs();
         dueMs = nextRemovalMs();
+        jobs = countJobs();
     }
 
     // ---- apply
@@ -205,10 +207,15 @@ public final class StreamTable implements ReplicatedTable {
     /** Ends an entry. Returns the offsets of the records that it has removed. */
     public List<OffsetRange> end() throws IOException {
         dueMs = nextRemovalMs();
+        jobs = countJobs();
         changedBytes = index.caches.stream().mapToLong(RowCache::changedBytes).sum();
         long[] offsets = removed.build().sorted().toArray();
         removed = LongStream.builder();
         return OffsetRange.covering(offsets);
+    }
+
+    private CopiedJobs countJobs() throws IOException {
+        return new CopiedJobs(config(), index.first(), index.present.size(), index.bytes(), index.subjects.size());
     }
 
     private long nextRemovalMs() throws IOException {
@@ -260,6 +267,11 @@ public final class StreamTable implements ReplicatedTable {
     @Override
     public long changedBytes() {
         return changedBytes;
+    }
+
+    /** Any thread. */
+    CopiedJobs jobs() {
+        return jobs;
     }
 
     /** Whether the last batch did not fit. Any thread. */

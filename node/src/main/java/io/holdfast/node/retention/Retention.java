@@ -5,6 +5,7 @@ import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.Positions;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Projects;
 import io.holdfast.consensus.metadata.TopicRole;
@@ -111,7 +112,7 @@ public final class Retention implements AutoCloseable {
         boolean rejects = config.getRejectWhenFull()
                 || config.getProtectUnsettled()
                 || isHeldByRelay(replica, config.getRetainBytes());
-        replica.writes().limits().setFull(rejects && isFull(replica, config.getRetainBytes()));
+        replica.writes().limits().setFull(rejects && isFull(config, replica));
         long byAge = dueByAge(state.image(), topic, replica);
         long bySize = dueBySize(config, replica);
         long keptSettled = keptSettledFrom(config, replica);
@@ -140,10 +141,11 @@ public final class Retention implements AutoCloseable {
         return topic == null ? 0 : Math.max(dueByAge(image, topic, replica), dueBySize(topic.getConfig(), replica));
     }
 
-    /** Whether records are beyond the limit of size, but not beyond that of age. */
+    /** Whether a node of version 0.3 can lead, and would delete records by size that are not beyond the limit of age. */
     public static boolean exceedsSizeLimit(MetadataImage image, TopicRow topic, PartitionReplica replica) {
-        return dueBySize(topic.getConfig(), replica)
-                > Math.max(replica.log().startOffset(), dueByAge(image, topic, replica));
+        return !image.supports(FeatureLevel.FIFTH)
+                && beyondSize(topic.getConfig(), replica)
+                        > Math.max(replica.log().startOffset(), dueByAge(image, topic, replica));
     }
 
     private static long dueByAge(MetadataImage image, TopicRow topic, PartitionReplica replica) {
@@ -153,6 +155,24 @@ public final class Retention implements AutoCloseable {
     }
 
     private static long dueBySize(TopicConfig config, PartitionReplica replica) {
+        long due = beyondSize(config, replica);
+        return due > countedFrom(config, replica) ? due : 0;
+    }
+
+    /**
+     * The first offset that counts for the limit of size. The copy of a compacted topic can have replaced records and tombstones that its
+     * original has removed. So the copied records count only when the copy has removed these too.
+     */
+    private static long countedFrom(TopicConfig config, PartitionReplica replica) {
+        long copiedEnd = replica.log().mirror().getPromotedAt();
+        return config.hasCompaction()
+                        && !config.getRejectWhenFull()
+                        && !replica.compaction().isCleanBefore(copiedEnd)
+                ? copiedEnd
+                : 0;
+    }
+
+    private static long beyondSize(TopicConfig config, PartitionReplica replica) {
         return config.getRetainBytes() > 0 && !config.getRejectWhenFull()
                 ? replica.log().offsetKeeping(config.getRetainBytes())
                 : 0;
@@ -171,9 +191,10 @@ public final class Retention implements AutoCloseable {
     }
 
     /** Aborted records alone fill no partition: consumer groups move past them only with a later record. */
-    private static boolean isFull(PartitionReplica replica, long bytesMax) {
-        return bytesMax > 0
-                && replica.log().bytesKept() >= bytesMax
+    private static boolean isFull(TopicConfig config, PartitionReplica replica) {
+        long from = Math.max(replica.log().startOffset(), countedFrom(config, replica));
+        return config.getRetainBytes() > 0
+                && replica.compaction().bytesFrom(from) >= config.getRetainBytes()
                 && replica.log().recordsEnd(replica.highWatermark())
                         > replica.log().startOffset();
     }

@@ -288,6 +288,12 @@ public final class PartitionLog implements Closeable {
         return segments.current().stream().anyMatch(segment -> segment.isWasteful(compactedTo));
     }
 
+    /** Whether a segment that starts below this offset still has the bytes of removed records. */
+    public boolean hasWasteBefore(long offset) {
+        return segments.current().stream()
+                .anyMatch(segment -> segment.baseOffset() < offset && segment.isWasteful(offset));
+    }
+
     /**
      * Chooses adjacent segments to rewrite without the bytes of removed records. The result fits into one segment.
      *
