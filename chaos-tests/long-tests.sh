@@ -15,7 +15,7 @@ cd "$root"
 # These would choose another server, another engine or fewer tests.
 unset AMQP_URL MQTT_PORT NATS_SERVER STOMP_PORT SERVER NODES VERSIONS HOLDFAST_PARTITIONS_ENGINE
 
-steps="amqp mqtt stomp nats librdkafka kafka serializers rocketmq rocketmq-e2e pulsar pulsar-suite histories fuzz docker chart packages systemd spring-boot machines long-forms search life soak-ratis soak-shared"
+steps="amqp mqtt stomp nats librdkafka kafka serializers rocketmq rocketmq-e2e pulsar pulsar-suite histories fuzz docker chart packages systemd spring-boot machines long-forms copies search life soak-ratis soak-shared"
 changes=$({ git diff --binary HEAD; git ls-files --others --exclude-standard | git hash-object --stdin-paths; } | cksum)
 results=chaos-runs/long-tests-$(git rev-parse --short=12 HEAD)-${changes%% *}
 
@@ -95,6 +95,7 @@ describe() {
       need "the package maven" command -v mvn
       need "the package python3-venv" /usr/bin/python3 -c 'import ensurepip' ;;
     life) about="the chaos scenario life for an hour" ;;
+    copies) about="CopiesIT with 200 new seeds" ;;
     search) about="the search for faults, for three hours" ;;
     long-forms) about="all tests, with the profile slow" ;;
     soak-*) about="each chaos scenario for 5 minutes" ;;
@@ -150,6 +151,9 @@ execute() {
     spring-boot) release && deploy/test/spring-boot.sh ;;
     machines) release && deploy/test/three-machines.sh ;;
     life) scenario ratis life 60 "$results" ;;
+    copies)
+      maven_tests -pl chaos-tests -am verify -Dtest=none -Dit.test=CopiesIT -Dsurefire.failIfNoSpecifiedTests=false \
+        -Dholdfast.seed="$(date +%s)" -Dholdfast.seeds=200 ;;
     search) chaos-tests/search.sh 180 ;;
     long-forms) maven_tests verify -Pslow -Dholdfast.node-jvm= ;;
     soak-*) soak "${1#soak-}" ;;
