@@ -193,6 +193,7 @@ class ResumedRestoreTest {
                             .err())
                     .contains("the settings of topic a: use a max_message_bytes");
 
+            assertThat(client.topics().get("a").config().maxMessageBytes()).isEqualTo(76_543_210);
             assertThat(client.topics().get("t").config().retainFor()).isEqualTo(Duration.ofDays(7));
             List<Integer> restored = new ArrayList<>();
             String token = "";

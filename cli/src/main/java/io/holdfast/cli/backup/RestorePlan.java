@@ -178,7 +178,7 @@ final class RestorePlan {
                 throw e;
             }
             notes.add("the settings of topic " + name + ": " + e.getMessage()
-                    + ". It gets the largest size that the cluster permits");
+                    + ". It keeps the setting, but the cluster's limit applies");
         }
         return planned;
     }

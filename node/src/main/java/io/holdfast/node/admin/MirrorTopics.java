@@ -105,9 +105,6 @@ public final class MirrorTopics {
                                     image, added, present == null ? placed.getReplicas() : present.getReplicas()));
         }
         CreateTopicCommand.Builder command = placed.toBuilder().setConfig(TopicSettings.checked(image, config));
-        if (config.getMaxMessageBytes() > limits.topicBatchBytesMax()) {
-            command.getConfigBuilder().setMaxMessageBytes(limits.topicBatchBytesMax());
-        }
         if (definition.hasEntry()) {
             command.setEntry(ProjectEntries.checked(request.getTopic(), definition.getEntry()).toBuilder()
                     .setDeleted(definition.getEntry().getDeleted()));

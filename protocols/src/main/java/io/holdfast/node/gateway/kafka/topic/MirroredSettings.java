@@ -58,7 +58,8 @@ public record MirroredSettings(TopicConfig config, List<String> notes) {
             translateCompaction(settings, notes);
         }
         if (number(settings, KafkaSetting.MESSAGE_BYTES) > Limits.LARGE_BATCH_BYTES) {
-            notes.add("above 17 MiB, " + KafkaSetting.MESSAGE_BYTES + " is lowered to limits.batch-size of the target");
+            notes.add("above 17 MiB, " + KafkaSetting.MESSAGE_BYTES
+                    + " takes effect only up to limits.batch-size of the target");
         }
         TopicConfig plain = TopicConfig.newBuilder()
                 .setPartitions(partitions)
