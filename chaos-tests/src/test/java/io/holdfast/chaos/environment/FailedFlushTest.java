@@ -112,7 +112,7 @@ class FailedFlushTest extends OnFaultyDisk {
         PartitionLog log = open(folder, ExpectedFrames.NONE);
         log.write(new FrameId(FLUSHED, 1), payload(FLUSHED)).join();
         for (FrameId id : ids(FLUSHED + 1, KEPT)) {
-            log.writeBehind(id, payload(id.index())).join();
+            log.writeAhead(id, payload(id.index()));
         }
         return log;
     }

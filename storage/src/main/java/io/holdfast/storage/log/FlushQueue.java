@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * with the first error until the process is replaced.
  */
 final class FlushQueue {
-    /** A flush of more bytes would delay those who wait for it, or for other data on the disk. */
-    static final long BEHIND_BYTES_MAX = 256 << 10;
     /** A flush of fewer bytes costs mostly its fixed price, so they are not worth a write-back. */
     static final long WRITE_BACK_BYTES_MIN = 128 << 10;
     /** With more bytes behind, the write-back does not keep up, and the writer must flush. */
@@ -70,21 +68,6 @@ final class FlushQueue {
             waiting.add(written);
         }
         return written;
-    }
-
-    /**
-     * Leaves the bytes that were written to the segment to a later flush, unless too many are left already.
-     *
-     * @return false if the caller should flush now
-     */
-    boolean writtenBehind(Segment segment, long bytes) {
-        synchronized (lock) {
-            if (behindBytes + bytes > BEHIND_BYTES_MAX) {
-                return false;
-            }
-            leaveBehind(segment, bytes);
-            return true;
-        }
     }
 
     /** Leaves bytes that were written to the segment to the next flush. */

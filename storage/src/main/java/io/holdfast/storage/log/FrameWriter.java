@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The part of a log that Raft uses. It writes a frame for each entry before the entry is committed. One thread at a time writes, with
- * Raft's log lock held. Any thread can flush or {@link #seal}.
+ * The part of a log that Raft uses. It writes a frame for each entry before the entry is committed. One thread at a time writes.
+ * Any thread can flush or {@link #seal}.
  */
 final class FrameWriter {
     private static final Logger LOG = LoggerFactory.getLogger(FrameWriter.class);
@@ -38,12 +38,8 @@ final class FrameWriter {
         this.sealedTo = sealedTo;
     }
 
-    /**
-     * See {@link PartitionLog#write} and {@link PartitionLog#writeBehind}.
-     *
-     * @param behind whether the Raft log has the payload too
-     */
-    CompletableFuture<Void> write(FrameId id, ByteBuffer payload, boolean behind) {
+    /** See {@link PartitionLog#write}. */
+    CompletableFuture<Void> write(FrameId id, ByteBuffer payload) {
         // An interrupt during a write would close the file, so interrupts are delayed.
         boolean interrupted = Thread.interrupted();
         try {
@@ -52,12 +48,8 @@ final class FrameWriter {
                 Segment segment = segmentFor(id);
                 long position = segment.write(FrameHeader.of(id, payload), payload, WriteBuffers.NONE);
                 pending.add(new PendingFrame(id, segment, position, payload.remaining(), payload));
-                long bytes = FrameHeader.BYTES + payload.remaining();
-                bytesWritten += bytes;
-                boolean isFirst = position == Segment.HEADER_BYTES + FrameHeader.BYTES;
-                return behind && !isFirst && flushes.writtenBehind(segment, bytes)
-                        ? CompletableFuture.completedFuture(null)
-                        : flushes.flushed(segment);
+                bytesWritten += FrameHeader.BYTES + payload.remaining();
+                return flushes.flushed(segment);
             }
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
@@ -147,7 +139,7 @@ final class FrameWriter {
         LOG.info("{}: writing {} frames again that were not flushed", segments, lost.size());
         Map<FrameId, CompletableFuture<Void>> written = new HashMap<>();
         try {
-            keeper.read(lost, (id, payload) -> written.put(id, write(id, payload, false)));
+            keeper.read(lost, (id, payload) -> written.put(id, write(id, payload)));
             if (!written.keySet().equals(lost)) {
                 throw new DamagedLogException(segments + " lacks the bytes of " + lost.size()
                         + " entries, and the Raft log has " + written.size());

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The log of one partition replica: it owns the segments, and says which records exist.
  *
- * <p>A batch comes in twice. First Raft appends the entry ({@link #write}, {@link #writeBehind}): the batch's bytes are in a frame, on
+ * <p>A batch comes in twice. First Raft appends the entry ({@link #writeAhead}): the batch's bytes are in a frame, on
  * disk here or in the Raft log, but its records do not exist yet. Then the entry is committed, and the state machine accepts the batch
  * ({@link #apply}): an index entry gives its records their offsets, and only now can a reader find them. So a reader never sees a byte
  * that Raft may still discard.
@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads</b>
  *
  * <ul>
- *   <li>Raft's side, {@link FrameWriter}: one thread at a time calls {@code write}, {@code writeBehind} and {@code truncate}, under
- *       Raft's log lock.
+ *   <li>Raft's side, {@link FrameWriter}: one thread at a time calls {@code write}, {@code writeAhead} and {@code truncate}.
  *   <li>The apply thread's side, {@link LogApplier}: the apply thread calls {@code apply}, {@code begin}, {@code skip}, {@code trim},
  *       {@code remove}, {@code replace} and {@code describe}, or a thread that excludes it.
  *   <li>{@link LogCheckpoints}: one thread at a time calls {@code describe}, {@code flushDescribed} and {@code checkpointStored}.
@@ -39,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Everything that the last stored {@link LogCheckpoint} names is there.
- *   <li>{@link LogRecovery} finds later frames by their headers. Those that were written behind and are missing are written again, from
+ *   <li>{@link LogRecovery} finds later frames by their headers. Those that were not flushed and are missing are written again, from
  *       the Raft log.
  *   <li>Later index entries come back when the Raft log is applied again.
  * </ul>
@@ -154,19 +153,7 @@ public final class PartitionLog implements Closeable {
      *     everything that was written before. Fails if they may not be on disk; then every later write fails, too
      */
     public CompletableFuture<Void> write(FrameId id, ByteBuffer payload) {
-        return writer.write(id, payload, false);
-    }
-
-    /**
-     * Appends the payload of a Raft entry that the Raft log keeps, too, until the next checkpoint is durable. So the flush of the Raft log
-     * is sufficient. Here, only the first frame of a segment is flushed, and later ones after each 256 KiB, with everything that was
-     * written before. So a crash can only affect the end of the last segment, and not much of it.
-     *
-     * @param payload as for {@link #write}
-     * @return completes when the bytes are on disk, or when the copy in the Raft log is sufficient; as for {@link #write}
-     */
-    public CompletableFuture<Void> writeBehind(FrameId id, ByteBuffer payload) {
-        return writer.write(id, payload, true);
+        return writer.write(id, payload);
     }
 
     /**
@@ -221,7 +208,7 @@ public final class PartitionLog implements Closeable {
         writer.flush();
     }
 
-    /** The payload that {@link #write} or {@link #writeBehind} got, until its entry is applied; otherwise null. */
+    /** The payload that {@link #write} got, until its entry is applied; otherwise null. */
     public @Nullable ByteBuffer payloadInMemory(FrameId id) {
         return payloads.inMemory(id);
     }

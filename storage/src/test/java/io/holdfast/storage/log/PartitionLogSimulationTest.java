@@ -13,14 +13,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random writes, applies, truncations, trims, removals, segments written anew, checkpoints and crashes, against a list of
  * strings. A crash keeps the files and a random part of what was written after the last entry that Raft knows of; some take a
- * random part of what was written behind and not flushed yet.
+ * random part of what was written and not flushed yet.
  */
 class PartitionLogSimulationTest {
     private static final long[] SEEDS = Seeds.many(25);
@@ -134,10 +133,11 @@ class PartitionLogSimulationTest {
             ByteBuffer batch = Batches.of(values.toArray(String[]::new));
             FrameId id = new FrameId(index, term);
             boolean kept = random.nextInt(3) > 0;
-            CompletableFuture<Void> written = kept ? log.writeBehind(id, batch) : log.write(id, batch);
-            boolean flushes = !written.isDone();
-            written.get();
+            // A power failure in this simulation cuts only the last segment, so a new segment begins with a flush.
+            boolean flushes = !kept || !log.takesAtOnce(id);
+            log.writeAhead(id, batch);
             if (flushes) {
+                log.flush();
                 flushedBytes = Files.size(lastSegment());
             }
             entries.put(index, new Entry(id, batch, kept, values, random.nextInt(6) > 0, List.of()));

@@ -187,55 +187,16 @@ class PartitionLogTest {
     }
 
     @Test
-    void shouldFlushOnlyTheFirstFrameOfASegmentThatIsWrittenBehind() throws Exception {
-        PartitionLog log = open(LogCheckpoint.EMPTY);
-        for (long index = 1; files(".batches").size() < 2; index++) {
-            CompletableFuture<Void> written = log.writeBehind(new FrameId(index, 1), Batches.of("record " + index));
-            boolean isFirst = index == 1 || files(".batches").size() == 2;
-            assertThat(written.isDone())
-                    .as("entry %s need not be waited for", index)
-                    .isEqualTo(!isFirst);
-            written.join();
-        }
-        assertThat(log.flushes())
-                .as("one for the first, and both segments for the second")
-                .isEqualTo(3);
-    }
-
-    /** Otherwise the next flush, for example of a checkpoint, takes long and delays all other users of the disk. */
-    @Test
-    void shouldNotLeaveMuchToBeFlushed() throws Exception {
-        PartitionLog log = PartitionLog.open(
-                directory, IDENTITY, new LogSettings(64 << 20), LogCheckpoint.EMPTY, ExpectedFrames.NONE);
-        opened.add(log);
-        String record = "x".repeat(10_000);
-        log.writeBehind(new FrameId(1, 1), Batches.of(record)).join();
-        long bytes = 0;
-        for (long index = 2; index <= 200; index++) {
-            ByteBuffer payload = Batches.of(record);
-            bytes += FrameHeader.BYTES + payload.remaining();
-            CompletableFuture<Void> written = log.writeBehind(new FrameId(index, 1), payload);
-            assertThat(written.isDone()).isEqualTo(bytes <= FlushQueue.BEHIND_BYTES_MAX);
-            if (!written.isDone()) {
-                written.join();
-                bytes = 0;
-            }
-        }
-        assertThat(log.flushes()).as("flushes of 2 MB").isBetween(7L, 9L);
-    }
-
-    @Test
     void shouldFlushWhatAnEarlierProcessLeftInMemory() throws Exception {
         PartitionLog log = open(LogCheckpoint.EMPTY);
         List<FrameId> ids = new ArrayList<>();
         for (long index = 1; ids.isEmpty() || Files.size(lastSegment()) < SMALL.segmentBytesMax(); index++) {
             ids.add(new FrameId(index, 1));
-            log.writeBehind(new FrameId(index, 1), Batches.of("record " + index))
-                    .join();
+            log.writeAhead(new FrameId(index, 1), Batches.of("record " + index));
         }
         PartitionLog after = open(LogCheckpoint.EMPTY, ids.toArray(new FrameId[0]));
 
-        after.writeBehind(new FrameId(99, 1), Batches.of("z")).join();
+        after.write(new FrameId(99, 1), Batches.of("z")).join();
 
         assertThat(files(".batches")).hasSize(2);
         assertThat(after.flushes()).as("both").isEqualTo(2);
@@ -251,7 +212,7 @@ class PartitionLogTest {
         TreeMap<FrameId, ByteBuffer> kept = new TreeMap<>(Comparator.comparing(FrameId::index));
         for (long index = 5; index < 8; index++) {
             kept.put(new FrameId(index, 1), Batches.of("kept " + index));
-            log.writeBehind(new FrameId(index, 1), kept.lastEntry().getValue()).join();
+            log.writeAhead(new FrameId(index, 1), kept.lastEntry().getValue());
         }
         byte[] original = Files.readAllBytes(lastSegment());
         Path segment = lastSegment();
@@ -284,7 +245,7 @@ class PartitionLogTest {
         PartitionLog log = open(LogCheckpoint.EMPTY);
         TreeMap<FrameId, ByteBuffer> kept = new TreeMap<>(Comparator.comparing(FrameId::index));
         kept.put(new FrameId(1, 1), Batches.of("kept"));
-        log.writeBehind(new FrameId(1, 1), kept.firstEntry().getValue()); // without waiting for the flush
+        log.writeAhead(new FrameId(1, 1), kept.firstEntry().getValue());
         Files.write(lastSegment(), new byte[0]);
 
         PartitionLog reopened = openKeeping(LogCheckpoint.EMPTY, kept);
@@ -299,7 +260,7 @@ class PartitionLogTest {
         TreeMap<FrameId, ByteBuffer> kept = new TreeMap<>(Comparator.comparing(FrameId::index));
         for (long index = 1; log.bytesOnDisk() == 0 || files(".batches").size() < 2; index++) {
             kept.put(new FrameId(index, 1), Batches.of("record " + index));
-            log.writeBehind(kept.lastKey(), kept.lastEntry().getValue()).join();
+            log.writeAhead(kept.lastKey(), kept.lastEntry().getValue());
         }
         Path first = files(".batches").get(0);
         byte[] bad = Files.readAllBytes(first);
@@ -398,7 +359,7 @@ class PartitionLogTest {
             int gap = offset % 90 == 89 ? 20_000 : offset % 3 * 2_000;
             ByteBuffer payload = ByteBuffer.allocate(gap + whole.batchBytes()).put(gap, batch, 0, whole.batchBytes());
             FrameId id = new FrameId(offset + 1, 1);
-            log.writeBehind(id, payload);
+            log.writeAhead(id, payload);
             log.apply(id, 1, List.of(new AcceptedBatch(gap, whole.batchBytes(), 1, 0, whole.crc())));
             RecordBatch.stamp(batch, offset, 1);
             expected.put(batch);
