@@ -849,8 +849,7 @@ class ChosenRestoreTest {
     }
 
     @Test
-    void shouldKeepOffsetsAndTimesOfSingleRecordsOnANodeWithSmallLimitsOnceItIsUpgraded(@TempDir Path data)
-            throws Exception {
+    void shouldKeepOffsetsAndTimesOfSingleRecordsOnANodeWithSmallLimits(@TempDir Path data) throws Exception {
         create("t");
         TopicPartition partition = TopicPartition.of("t", 0);
         long end = client.backups()
@@ -864,18 +863,9 @@ class ChosenRestoreTest {
         write("t", "last");
         backup("create");
 
-        try (Node small = OneNode.start(
-                        FixturesTest.unzip(data, 3, "ratis-stopped"),
-                        OneNode.newHost(),
-                        "partitions.engine=ratis",
-                        "limits.batch-size=64KiB",
-                        "limits.record-size=32KiB");
+        try (Node small =
+                        OneNode.start(data, OneNode.newHost(), "limits.batch-size=64KiB", "limits.record-size=32KiB");
                 HoldfastClient restored = HoldfastClient.connect(small.address())) {
-            assertThat(CommandRun.of("backup", "restore", folder.toString(), "-a", small.address())
-                            .err())
-                    .contains("holdfast cluster upgrade");
-            assertThat(restored.topics().list("t")).map(Topic::name).doesNotContain("t");
-            CommandRun.output("cluster", "upgrade", "-a", small.address());
             CommandRun.output("backup", "restore", folder.toString(), "-a", small.address());
 
             assertThat(StoredRestore.places(restored, "t"))

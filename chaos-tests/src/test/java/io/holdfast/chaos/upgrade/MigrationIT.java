@@ -148,6 +148,15 @@ class MigrationIT {
         }
         node(1).stop(PATIENCE);
         cluster.assertRefusesUnchanged(node(1), NodeArchive.jars(), "holdfast cluster upgrade", "at feature level 3");
+        String backup = folder.resolve("backup").toString();
+        runReleased("backup", "create", backup, "-a", addresses());
+        Process restore = new ProcessBuilder(Stream.concat(
+                                NodeArchive.holdfast().stream(),
+                                Stream.of("backup", "restore", backup, "--topic", TOPIC + "=copy", "-a", addresses()))
+                        .toList())
+                .redirectErrorStream(true)
+                .start();
+        assertThat(restore.getInputStream()).asString(UTF_8).contains("a copy needs feature level 4");
 
         try (HoldfastClient client = connect()) {
             client.cluster().raiseFeatureLevel();

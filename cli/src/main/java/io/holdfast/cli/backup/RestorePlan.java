@@ -6,6 +6,7 @@ import io.holdfast.cli.backup.Snapshot.Committed;
 import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.cli.copy.Part;
+import io.holdfast.cli.copy.TargetLevel;
 import io.holdfast.cli.declare.CreationSettings;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.ErrorReason;
@@ -15,11 +16,9 @@ import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.Position;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.node.config.ConfigException;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,16 +27,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the cluster about all topics of a restore before it changes anything, so that a refusal leaves nothing behind. */
 final class RestorePlan {
-    /** A new cluster raises its feature level a moment after its start. */
-    private static final int LEVEL_LOOKS = 50;
-
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
     private final HoldfastClient client;
     private final BackupFolder folder;
@@ -85,30 +79,11 @@ final class RestorePlan {
         if (!check.problems().isEmpty()) {
             throw new IOException(String.join("; ", check.problems()));
         }
-        checkFeatureLevel(client);
+        TargetLevel.checkServed(client);
         RestorePlan plan = new RestorePlan(client, folder, choice);
         plan.addTopics(new RestoredLimits(folder, choice, keepsRecords, plan.notes::add));
         plan.noteLeftOut();
         return plan;
-    }
-
-    private static void checkFeatureLevel(HoldfastClient client) throws IOException {
-        try {
-            for (int looks = 0; client.cluster().describe().featureLevel() < FeatureLevel.FOURTH; looks++) {
-                if (looks == LEVEL_LOOKS) {
-                    throw new IOException(
-                            "install the new version on all nodes, then run holdfast cluster upgrade: a restore needs feature level "
-                                    + FeatureLevel.FOURTH
-                                    + ". Or restore with the holdfast command of the cluster's version");
-                }
-                LockSupport.parkNanos(LOOK_AGAIN.toNanos());
-            }
-        } catch (HoldfastException e) {
-            if (e.reason()
-                    != ErrorReason.PERMISSION_DENIED) { // the restore of a topic needs no permission on the cluster
-                throw e;
-            }
-        }
     }
 
     private void addTopics(RestoredLimits limits) throws IOException {

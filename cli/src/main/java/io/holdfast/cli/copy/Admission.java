@@ -1,9 +1,7 @@
 package io.holdfast.cli.copy;
 
 import io.holdfast.cli.Output;
-import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.SettledRetention;
 import io.holdfast.client.StreamConfig;
@@ -54,14 +52,7 @@ public record Admission(HoldfastClient client, boolean isLogNewer, boolean isPla
     }
 
     private boolean mayHaveOldNodes() {
-        try {
-            return client.cluster().describe().featureLevel() < FeatureLevel.FIFTH;
-        } catch (HoldfastException e) {
-            if (e.reason() != ErrorReason.PERMISSION_DENIED) {
-                throw e;
-            }
-            return true; // the restore of a topic needs no permission on the cluster
-        }
+        return TargetLevel.isBelow(client, FeatureLevel.FIFTH, true);
     }
 
     private void liftLimitsOfStream(String topic, StreamConfig stream) {

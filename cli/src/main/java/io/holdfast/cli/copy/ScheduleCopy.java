@@ -27,7 +27,8 @@ public final class ScheduleCopy {
 
     static void run(HoldfastClient client, Original original, CopiedTopic topic) {
         boolean hasCopies = hasAny(topic.to());
-        // A list would activate hibernated partitions. A promotion asks all the same, because older nodes do not count.
+        // A list would activate hibernated partitions. A promotion asks all the same, because a source of version 0.2
+        // does not count.
         if (!hasCopies && !hasAny(topic.from()) && !topic.isPromoting()) {
             return;
         }

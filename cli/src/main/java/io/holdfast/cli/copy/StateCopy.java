@@ -6,7 +6,6 @@ import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.StreamBackups;
 import io.holdfast.client.TopicPartition;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -180,7 +179,9 @@ public final class StateCopy {
             }
             TopicPartition partition = topic.to().status().partition(p);
             try {
-                copyRelayState(partition, partitions.get(p));
+                client.backups()
+                        .cuts()
+                        .restoreUnrelayed(partition, ranges, partitions.get(p).relayState());
             } catch (HoldfastException e) {
                 goOnWithoutPermission(
                         e,
@@ -188,18 +189,6 @@ public final class StateCopy {
                                 + ", even if they have them. Removed bindings get none");
                 client.backups().cuts().restoreUnrelayed(partition, ranges);
             }
-        }
-    }
-
-    private void copyRelayState(TopicPartition to, MirroredTopic.Partition from) {
-        if (from.relayState().length > 0
-                && client.cluster().describe().featureLevel() < FeatureLevel.FOURTH) { // older nodes would ignore it
-            failures.add(
-                    to.topic(),
-                    "the " + Part.UNRELAYED + " in topic " + to.topic(),
-                    "they need feature level " + FeatureLevel.FOURTH + ": run holdfast cluster upgrade");
-        } else {
-            client.backups().cuts().restoreUnrelayed(to, from.unrelayed(), from.relayState());
         }
     }
 

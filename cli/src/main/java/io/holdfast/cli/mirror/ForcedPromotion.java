@@ -7,7 +7,6 @@ import io.holdfast.cli.copy.PreparedCommits;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.Recoveries;
 import org.jspecify.annotations.Nullable;
 
@@ -30,13 +29,10 @@ record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
         }
         Output.error("left out: " + Part.NEVER_COPIED + ", and " + Part.UNRELAYED);
         Output.error(
-                client.cluster().describe().featureLevel() < FeatureLevel.FOURTH
-                        ? "left out below feature level " + FeatureLevel.FOURTH
-                                + ": scheduled and prepared records, retained messages and sessions"
-                        : Part.text(SlowCopy.PARTS)
-                                + " are those of the mirror's last pass over them, about 30 s before its end."
-                                + " A scheduled record that was delivered or cancelled since is delivered."
-                                + " Producers are asked about the prepared records whose commits the log lacks. Only a mirror of '*' has retained messages and sessions");
+                Part.text(SlowCopy.PARTS)
+                        + " are those of the mirror's last pass over them, about 30 s before its end."
+                        + " A scheduled record that was delivered or cancelled since is delivered."
+                        + " Producers are asked about the prepared records whose commits the log lacks. Only a mirror of '*' has retained messages and sessions");
         return isComplete;
     }
 

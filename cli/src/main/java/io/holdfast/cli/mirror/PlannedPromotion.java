@@ -8,8 +8,8 @@ import io.holdfast.cli.Output;
 import io.holdfast.cli.TimeSpans;
 import io.holdfast.cli.copy.Admission;
 import io.holdfast.cli.copy.CopyFailures;
-import io.holdfast.cli.copy.Pages;
 import io.holdfast.cli.copy.Part;
+import io.holdfast.cli.copy.TargetLevel;
 import io.holdfast.client.HealthDescription;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -65,6 +65,7 @@ final class PlannedPromotion implements AutoCloseable {
     }
 
     void run() throws IOException, InterruptedException {
+        TargetLevel.checkServed(client);
         choice.in(client); // reports a wrong name
         choice.checkMatched(source.describe(choice, notes).names(), "the source");
         await(this::beforeDemotion);
@@ -78,8 +79,7 @@ final class PlannedPromotion implements AutoCloseable {
         }
         HoldfastClient other = source.client();
         if (other != null) {
-            new ScheduleMove(client, other)
-                    .run(choice, state.hasLevelFour() ? Lists.transform(promoting(), Lineage::to) : null);
+            new ScheduleMove(client, other).run(choice, Lists.transform(promoting(), Lineage::to));
         }
         state.leftOut().forEach(notes::say);
     }
@@ -140,25 +140,9 @@ final class PlannedPromotion implements AutoCloseable {
                         "promote the source first: its topic " + both.from().name() + " is a mirror itself");
             }
         }
-        String behind = uncopyable();
+        String behind = deletedWithRecords();
         behind = behind.isEmpty() ? first(topic -> topic.isClose() ? "" : "it has not caught up") : behind;
         return behind.isEmpty() ? members() : behind;
-    }
-
-    private String uncopyable() {
-        String deleted = deletedWithRecords();
-        HoldfastClient other = source.client();
-        if (!deleted.isEmpty() || other == null || state.hasLevelFour()) {
-            return deleted;
-        }
-        return followers().stream()
-                .filter(both -> Pages.prepared(other, both.from().status().topic())
-                        .findAny()
-                        .isPresent())
-                .map(both -> "topic " + both.from().name()
-                        + " has prepared records, so the target needs feature level 4 (holdfast cluster upgrade)")
-                .findFirst()
-                .orElse("");
     }
 
     /** A mirror does not see deleted topics and queues, so their records must reach their targets at the source. */
@@ -211,7 +195,7 @@ final class PlannedPromotion implements AutoCloseable {
         }
         String behind =
                 first(topic -> topic.isComplete() ? "" : "it lacks records, or the source has an open transaction");
-        behind = behind.isEmpty() ? uncopyable() : behind;
+        behind = behind.isEmpty() ? deletedWithRecords() : behind;
         if (!behind.isEmpty()) {
             return behind;
         }

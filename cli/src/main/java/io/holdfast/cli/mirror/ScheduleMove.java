@@ -1,7 +1,6 @@
 package io.holdfast.cli.mirror;
 
 import com.google.common.collect.Maps;
-import com.google.common.collect.Multimaps;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.copy.CallBuffer;
 import io.holdfast.cli.copy.Pages;
@@ -11,23 +10,19 @@ import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.ScheduledRecord;
 import io.holdfast.client.Topic;
-import io.holdfast.client.TopicPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Takes the scheduled records of promoted topics away from their source, or it would append them too after its own promotion. */
 record ScheduleMove(HoldfastClient target, HoldfastClient source) {
-    /** @param copied the topics that have got their scheduled records before their promotion; null if the target cannot take them so */
-    void run(TopicChoice choice, @Nullable List<MirroredTopic> copied) {
+    /** @param copied the topics that have got their scheduled records before their promotion */
+    void run(TopicChoice choice, List<MirroredTopic> copied) {
         Map<String, MirrorStatus> mirrors =
                 Maps.uniqueIndex(target.mirrors().list(), one -> one.topic().name());
-        Set<String> names = copied == null
-                ? Set.of()
-                : copied.stream().map(MirroredTopic::name).collect(Collectors.toSet());
+        Set<String> names = copied.stream().map(MirroredTopic::name).collect(Collectors.toSet());
         String cluster = source.cluster().describe().id();
         for (MirrorStatus topic : choice.in(source)) {
             String name = topic.topic().name();
@@ -38,8 +33,8 @@ record ScheduleMove(HoldfastClient target, HoldfastClient source) {
                     || !mirror.source().equals(cluster + "/" + topic.topic().id())) {
                 continue;
             }
-            if (copied == null || names.contains(name)) {
-                move(topic.topic(), copied == null);
+            if (names.contains(name)) {
+                move(topic.topic());
             } else if (!source.schedules().listAll(name, "", 1).records().isEmpty()) {
                 Output.error(
                         "topic " + name
@@ -48,20 +43,10 @@ record ScheduleMove(HoldfastClient target, HoldfastClient source) {
         }
     }
 
-    private void move(Topic original, boolean publishes) {
+    private void move(Topic original) {
         String topic = original.name();
         AtomicLong moved = new AtomicLong();
         CallBuffer<ScheduledRecord> calls = new CallBuffer<>(ScheduleCopy.RECORDS_PER_CALL, some -> {
-            if (publishes) {
-                Multimaps.index(some, ScheduledRecord::partition)
-                        .asMap()
-                        .forEach((partition, records) -> target.backups()
-                                .publish(
-                                        TopicPartition.of(topic, partition),
-                                        records.stream()
-                                                .map(ScheduledRecord::record)
-                                                .toList()));
-            }
             ScheduleCopy.cancel(source, topic, some);
             moved.addAndGet(some.size());
         });

@@ -16,11 +16,9 @@ import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.ScheduledRecord;
 import io.holdfast.client.Topic;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -35,28 +33,19 @@ import java.util.stream.Stream;
  */
 record SourceState(HoldfastClient target, MirrorSource source, TopicChoice choice, Notes notes, Runnable awaitSchemas)
         implements Original {
-    private static final Set<Part> OF_LEVEL_FOUR = EnumSet.of(Part.SCHEDULED, Part.RETAINED, Part.SESSIONS);
 
     /** For callers that copy no messages, or that have copied the schemas of a source without writers. */
     SourceState(HoldfastClient target, MirrorSource source, TopicChoice choice, Notes notes) {
         this(target, source, choice, notes, () -> {});
     }
 
-    /** Copies those of the parts that the source has, and that the target can take. */
+    /** Copies those of the parts that the source has. */
     CopyFailures copy(List<CopiedTopic> topics, Set<Part> parts) throws IOException {
         if (topics.isEmpty()) {
             return new CopyFailures();
         }
-        Set<Part> possible = source.client() == null
-                ? EnumSet.of(Part.OFFSETS)
-                : Collections.disjoint(parts, OF_LEVEL_FOUR) || hasLevelFour()
-                        ? parts
-                        : Sets.difference(parts, OF_LEVEL_FOUR);
+        Set<Part> possible = source.client() == null ? EnumSet.of(Part.OFFSETS) : parts;
         return new StateCopy(target, this, topics, scope(parts), notes::once).run(Sets.intersection(parts, possible));
-    }
-
-    boolean hasLevelFour() {
-        return target.cluster().describe().featureLevel() >= FeatureLevel.FOURTH;
     }
 
     private StateCopy.Scope scope(Set<Part> parts) throws IOException {
@@ -77,10 +66,7 @@ record SourceState(HoldfastClient target, MirrorSource source, TopicChoice choic
                     "left out: users and permissions, the state of producers, and the positions of share groups");
         }
         List<String> lines = new ArrayList<>(List.of("left out: " + Part.NEVER_COPIED));
-        if (!hasLevelFour()) {
-            lines.add(
-                    "left out: the retained messages and sessions of MQTT, and the ids of scheduled records. To keep them, run holdfast cluster upgrade on the target");
-        } else if (!choice.isWhole()) {
+        if (!choice.isWhole()) {
             lines.add(
                     "left out: the retained messages and sessions of MQTT, and the namespaces and consumer groups that use none of the topics. They come only with the pattern '*'");
         }
