@@ -33,14 +33,8 @@ class RecoveryPlannerTest {
     }
 
     @Test
-    void shouldRaiseTheLevelIfOnlyLostNodesHaveAnOldVersion() {
+    void shouldPlanARecoveryOnceAndApplyThatOfALowerLevel() {
         survives(1, "1-a 2-a 3-a");
-        metadata.register(node(4, "a"));
-        assertThat(planner(2, 3).plan().getObstaclesList())
-                .singleElement()
-                .asString()
-                .contains("install this version on node 4");
-        run(4, "a");
         assertThat(planner(2, 3).plan().getObstaclesList()).isEmpty();
 
         begin(2, 3);

@@ -93,7 +93,7 @@ class MirroredSettingsTest {
                         .notes())
                 .satisfiesExactly(
                         note -> assertThat(note).contains("active segment"),
-                        note -> assertThat(note).contains("max.message.bytes is lowered"));
+                        note -> assertThat(note).contains("max.message.bytes takes effect only up to"));
     }
 
     private static MirroredSettings of(Map<String, String> settings) {
