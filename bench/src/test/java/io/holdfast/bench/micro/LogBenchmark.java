@@ -86,14 +86,15 @@ public class LogBenchmark {
     @Benchmark
     public void appendAndApply() throws IOException {
         FrameId id = new FrameId(++index, 1);
-        log.write(id, batch.duplicate());
+        log.writeAhead(id, batch.duplicate());
         log.apply(id, 1_700_000_000_000L, List.of(new AcceptedBatch(0, batch.remaining(), 4, 0, crc)));
     }
 
     @Benchmark
-    public void appendAndFlush() {
+    public void appendAndFlush() throws IOException {
         FrameId id = new FrameId(++index, 1);
-        log.write(id, batch.duplicate()).join();
+        log.writeAhead(id, batch.duplicate());
+        log.flush();
         log.truncate(index);
     }
 

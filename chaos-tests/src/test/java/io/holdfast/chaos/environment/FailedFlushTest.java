@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,9 +61,8 @@ class FailedFlushTest extends OnFaultyDisk {
             case "fail" -> {
                 PartitionLog log = write(folder);
                 FaultyDisk.failSyncsOfThisProcess(true);
-                assertThatThrownBy(() -> log.write(new FrameId(KEPT + 1, 1), payload(KEPT + 1))
-                                .join())
-                        .hasRootCauseInstanceOf(IOException.class);
+                log.writeAhead(new FrameId(KEPT + 1, 1), payload(KEPT + 1));
+                assertThatThrownBy(log::flush).hasRootCauseInstanceOf(IOException.class);
                 FaultyDisk.failSyncsOfThisProcess(false);
             }
             case "open-again" -> {
@@ -72,8 +70,10 @@ class FailedFlushTest extends OnFaultyDisk {
                 PartitionLog log = open(folder, new ExpectedFrames(required, ids(FLUSHED + 1, KEPT), (wanted, to) -> {
                     throw new IOException("the kernel shows them all");
                 }));
-                log.write(new FrameId(KEPT + 1, 2), payload(KEPT + 2)).join();
-                log.write(new FrameId(KEPT + 2, 2), payload(KEPT + 3)).join();
+                log.writeAhead(new FrameId(KEPT + 1, 2), payload(KEPT + 2));
+                log.flush();
+                log.writeAhead(new FrameId(KEPT + 2, 2), payload(KEPT + 3));
+                log.flush();
             }
             case "check" -> {
                 List<FrameId> required = new ArrayList<>(ids(1, KEPT));
@@ -86,9 +86,9 @@ class FailedFlushTest extends OnFaultyDisk {
             }
             case "fail-first" -> {
                 PartitionLog log = open(folder, ExpectedFrames.NONE);
-                CompletableFuture<Void> first = log.write(new FrameId(1, 1), payload(1));
+                log.writeAhead(new FrameId(1, 1), payload(1));
                 FaultyDisk.failSyncsOfThisProcess(true);
-                assertThatThrownBy(first::join).hasRootCauseInstanceOf(IOException.class);
+                assertThatThrownBy(log::flush).hasRootCauseInstanceOf(IOException.class);
                 FaultyDisk.failSyncsOfThisProcess(false);
             }
             case "open-empty" -> open(folder, ExpectedFrames.NONE);
@@ -99,8 +99,7 @@ class FailedFlushTest extends OnFaultyDisk {
                 FaultyDisk.failSyncsOfThisProcess(true);
                 assertThatThrownBy(log::flushDescribed).isInstanceOf(IOException.class);
                 FaultyDisk.failSyncsOfThisProcess(false);
-                assertThatThrownBy(() -> log.write(new FrameId(KEPT + 1, 1), payload(KEPT + 1))
-                                .join())
+                assertThatThrownBy(() -> log.writeAhead(new FrameId(KEPT + 1, 1), payload(KEPT + 1)))
                         .hasRootCauseInstanceOf(IOException.class);
                 assertThatThrownBy(log::flushDescribed).isInstanceOf(IOException.class);
             }
@@ -110,7 +109,8 @@ class FailedFlushTest extends OnFaultyDisk {
 
     private static PartitionLog write(Path folder) throws IOException {
         PartitionLog log = open(folder, ExpectedFrames.NONE);
-        log.write(new FrameId(FLUSHED, 1), payload(FLUSHED)).join();
+        log.writeAhead(new FrameId(FLUSHED, 1), payload(FLUSHED));
+        log.flush();
         for (FrameId id : ids(FLUSHED + 1, KEPT)) {
             log.writeAhead(id, payload(id.index()));
         }

@@ -8,7 +8,6 @@ import io.holdfast.storage.log.FrameId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
 
 /**
  * The appends that a partition's Raft log has after the last checkpoint. They determine which frames the partition's own log must have when
@@ -45,7 +44,11 @@ final class LoggedAppends {
                 }));
     }
 
-    private void forEach(BiConsumer<FrameId, AppendCommand> to) throws IOException {
+    private interface Visitor {
+        void accept(FrameId id, AppendCommand append) throws IOException;
+    }
+
+    private void forEach(Visitor to) throws IOException {
         entries.forEachAfter(checkpointIndex, (id, bytes) -> {
             PartitionCommand command = PartitionCommand.parseFrom(bytes);
             if (command.hasAppend()) {

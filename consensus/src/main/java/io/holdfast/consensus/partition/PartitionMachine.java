@@ -37,11 +37,9 @@ import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -226,10 +224,6 @@ final class PartitionMachine extends GroupMachine {
             }
         } catch (InvalidProtocolBufferException e) {
             return CompletableFuture.failedFuture(e);
-        }
-        ByteBuffer payload = log().payloadInMemory(frame(id));
-        if (payload != null) {
-            return CompletableFuture.completedFuture(payload);
         }
         // A separate thread reads, because the caller may be interrupted, for example when a leader steps down, and an
         // interrupt would close the file.
@@ -504,15 +498,10 @@ final class PartitionMachine extends GroupMachine {
     }
 
     private static void moveFrames(PartitionLog from, PartitionLog to, long afterIndex) throws IOException {
-        List<CompletableFuture<Void>> written = new ArrayList<>();
         for (FrameId id : from.pendingAfter(afterIndex)) {
-            written.add(to.write(id, from.readPayload(id)));
+            to.writeAhead(id, from.readPayload(id));
         }
-        try {
-            written.forEach(CompletableFuture::join);
-        } catch (CompletionException e) {
-            throw new IOException("could not move payloads to the copied log", e.getCause());
-        }
+        to.flush();
     }
 
     @Override

@@ -118,7 +118,8 @@ class CompactionSimulationTest {
             ByteBuffer batch = builder.build();
             RecordBatch view = new RecordBatch(batch);
             FrameId id = new FrameId(++index, 1);
-            log.write(id, batch).join();
+            log.writeAhead(id, batch);
+            log.flush();
             log.apply(id, nowMs, List.of(new AcceptedBatch(0, batch.remaining(), count, 0, view.crc())));
         }
 

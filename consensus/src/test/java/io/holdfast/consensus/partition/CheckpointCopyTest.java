@@ -79,7 +79,8 @@ class CheckpointCopyTest {
             builder.add(new LogRecord(1, null, ("record " + log.nextOffset() + "x".repeat(1000)).getBytes(UTF_8)));
             ByteBuffer batch = builder.build();
             FrameId id = new FrameId(++index, 1);
-            log.write(id, batch).join();
+            log.writeAhead(id, batch);
+            log.flush();
             int crc = new RecordBatch(batch).crc();
             log.apply(id, 1, List.of(new AcceptedBatch(0, batch.remaining(), 1, 0, crc)));
         }

@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiConsumer;
 
 /**
  * The frames of all entries that the Raft log has after a checkpoint.
@@ -20,7 +19,12 @@ public record ExpectedFrames(Collection<FrameId> required, Collection<FrameId> k
     /** Returns the payloads of {@link #kept} frames. */
     public interface Keeper {
         /** Returns the payloads of the wanted frames, in the order of their Raft indexes. */
-        void read(Set<FrameId> wanted, BiConsumer<FrameId, ByteBuffer> to) throws IOException;
+        void read(Set<FrameId> wanted, Writer to) throws IOException;
+    }
+
+    /** Takes the payload of a frame. */
+    public interface Writer {
+        void accept(FrameId id, ByteBuffer payload) throws IOException;
     }
 
     /** All these frames must exist. */

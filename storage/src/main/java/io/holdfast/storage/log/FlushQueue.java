@@ -1,21 +1,14 @@
 package io.holdfast.storage.log;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Group commit of one log. A thread that waits for a write flushes it, together with everything that was written before the flush began.
- * Later writes share the next flush. So no other thread has to be woken.
+ * The flushes of one log. Each covers everything that was written before it began.
  *
  * <p>A failed flush is final. The data may or may not be on disk, and the kernel reports the failure only once. So every later write fails
  * with the first error until the process is replaced.
@@ -30,11 +23,10 @@ final class FlushQueue {
 
     /** Held during a flush. */
     private final Object flushing = new Object();
-    /** Guards {@code waiting}, {@code behind}, {@code behindBytes} and {@code awaitsWriteBack}. */
+    /** Guards {@code behind}, {@code behindBytes} and {@code awaitsWriteBack}. */
     private final Object lock = new Object();
 
-    private List<Written> waiting = new ArrayList<>();
-    /** Segments with bytes that no thread waits for, in the order of their first write. */
+    /** Segments with bytes that are not flushed, in the order of their first write. */
     private Set<Segment> behind = new LinkedHashSet<>();
 
     private long behindBytes;
@@ -56,18 +48,6 @@ final class FlushQueue {
         if (first != null) {
             throw new IOException("the log stopped at an earlier I/O error: " + first.getMessage(), first);
         }
-    }
-
-    /**
-     * Completes when everything that was written to the segment so far is on disk. The thread that calls {@code get} or {@code join}, on
-     * this future or a later one, makes the flush. If no thread does, the future does not complete.
-     */
-    CompletableFuture<Void> flushed(Segment segment) {
-        Written written = new Written(segment);
-        synchronized (lock) {
-            waiting.add(written);
-        }
-        return written;
     }
 
     /** Leaves bytes that were written to the segment to the next flush. */
@@ -130,70 +110,6 @@ final class FlushQueue {
                 behind.remove(segment);
             }
         }
-    }
-
-    private final class Written extends CompletableFuture<Void> {
-        private final Segment segment;
-
-        Written(Segment segment) {
-            this.segment = segment;
-        }
-
-        @Override
-        public Void get() throws InterruptedException, ExecutionException {
-            flushUntilDone();
-            return super.get();
-        }
-
-        @Override
-        public Void get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-            flushUntilDone();
-            return super.get(timeout, unit);
-        }
-
-        @Override
-        public Void join() {
-            flushUntilDone();
-            return super.join();
-        }
-
-        private void flushUntilDone() {
-            if (isDone()) {
-                return;
-            }
-            // An interrupt during a flush would close the file, so interrupts are delayed.
-            boolean interrupted = Thread.interrupted();
-            try {
-                synchronized (flushing) {
-                    if (!isDone()) {
-                        flushWaiting();
-                    }
-                }
-            } finally {
-                if (interrupted) {
-                    Thread.currentThread().interrupt();
-                }
-            }
-        }
-    }
-
-    private void flushWaiting() {
-        List<Written> batch;
-        Set<Segment> segments;
-        synchronized (lock) {
-            batch = waiting;
-            waiting = new ArrayList<>();
-            segments = takeBehind();
-        }
-        try {
-            checkUsable();
-            batch.forEach(written -> segments.add(written.segment));
-            force(segments);
-        } catch (IOException e) {
-            batch.forEach(written -> written.completeExceptionally(e));
-            return;
-        }
-        batch.forEach(written -> written.complete(null));
     }
 
     private Set<Segment> takeBehind() {

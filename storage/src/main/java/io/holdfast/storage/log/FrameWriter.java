@@ -2,12 +2,9 @@ package io.holdfast.storage.log;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,28 +35,6 @@ final class FrameWriter {
         this.sealedTo = sealedTo;
     }
 
-    /** See {@link PartitionLog#write}. */
-    CompletableFuture<Void> write(FrameId id, ByteBuffer payload) {
-        // An interrupt during a write would close the file, so interrupts are delayed.
-        boolean interrupted = Thread.interrupted();
-        try {
-            flushes.checkUsable();
-            synchronized (writing) {
-                Segment segment = segmentFor(id);
-                long position = segment.write(FrameHeader.of(id, payload), payload, WriteBuffers.NONE);
-                pending.add(new PendingFrame(id, segment, position, payload.remaining(), payload));
-                bytesWritten += FrameHeader.BYTES + payload.remaining();
-                return flushes.flushed(segment);
-            }
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
-    }
-
     /** See {@link PartitionLog#ensureWritten}. */
     void ensureWritten(FrameId id, ByteBuffer payload) throws IOException {
         if (!pending.wasWritten(id)) {
@@ -80,7 +55,7 @@ final class FrameWriter {
             }
             Segment segment = segmentFor(id);
             long position = segment.write(FrameHeader.of(id, payload), payload, settings.buffers());
-            pending.add(new PendingFrame(id, segment, position, payload.remaining(), null));
+            pending.add(new PendingFrame(id, segment, position, payload.remaining()));
             long bytes = FrameHeader.BYTES + payload.remaining();
             bytesWritten += bytes;
             flushes.leaveBehind(segment, bytes);
@@ -125,11 +100,18 @@ final class FrameWriter {
     /** Returns when everything that was written so far is on disk. */
     void flush() throws IOException {
         List<Segment> all = segments.current();
-        if (!all.isEmpty()) {
-            try {
-                flushes.flushed(all.get(all.size() - 1)).join();
-            } catch (CompletionException e) {
-                throw new IOException("the log cannot be flushed", e.getCause());
+        if (all.isEmpty()) {
+            return;
+        }
+        // An interrupt during a flush would close the file, so interrupts are delayed.
+        boolean interrupted = Thread.interrupted();
+        try {
+            flushes.flush(List.of(all.get(all.size() - 1)));
+        } catch (IOException e) {
+            throw new IOException("the log cannot be flushed", e);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
             }
         }
     }
@@ -137,17 +119,16 @@ final class FrameWriter {
     /** Writes frames that were lost in a crash again, from the copies in the Raft log. They are on disk when this returns. */
     void writeAgain(Set<FrameId> lost, ExpectedFrames.Keeper keeper) throws IOException {
         LOG.info("{}: writing {} frames again that were not flushed", segments, lost.size());
-        Map<FrameId, CompletableFuture<Void>> written = new HashMap<>();
-        try {
-            keeper.read(lost, (id, payload) -> written.put(id, write(id, payload)));
-            if (!written.keySet().equals(lost)) {
-                throw new DamagedLogException(segments + " lacks the bytes of " + lost.size()
-                        + " entries, and the Raft log has " + written.size());
-            }
-            written.values().forEach(CompletableFuture::join);
-        } catch (CompletionException e) {
-            throw new IOException(segments + " cannot be written", e.getCause());
+        Set<FrameId> written = new HashSet<>();
+        keeper.read(lost, (id, payload) -> {
+            writeOnce(id, payload);
+            written.add(id);
+        });
+        if (!written.equals(lost)) {
+            throw new DamagedLogException(segments + " lacks the bytes of " + lost.size()
+                    + " entries, and the Raft log has " + written.size());
         }
+        flush();
     }
 
     /** Bytes of frames since the log was opened. */

@@ -210,7 +210,7 @@ final class LogRecovery {
             long next = payloadAt + header.length();
             boolean isKept = lost.remove(header.id());
             if (isKept || missing.remove(header.id())) {
-                found.put(header.id(), new PendingFrame(header.id(), segment, payloadAt, header.length(), null));
+                found.put(header.id(), new PendingFrame(header.id(), segment, payloadAt, header.length()));
                 end = next;
             }
             if (isKept) {

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads</b>
  *
  * <ul>
- *   <li>Raft's side, {@link FrameWriter}: one thread at a time calls {@code write}, {@code writeAhead} and {@code truncate}.
+ *   <li>Raft's side, {@link FrameWriter}: one thread at a time calls {@code writeAhead} and {@code truncate}.
  *   <li>The apply thread's side, {@link LogApplier}: the apply thread calls {@code apply}, {@code begin}, {@code skip}, {@code trim},
  *       {@code remove}, {@code replace} and {@code describe}, or a thread that excludes it.
  *   <li>{@link LogCheckpoints}: one thread at a time calls {@code describe}, {@code flushDescribed} and {@code checkpointStored}.
@@ -146,17 +145,6 @@ public final class PartitionLog implements Closeable {
     // ---- Raft's side
 
     /**
-     * Appends the payload of a Raft entry.
-     *
-     * @param payload one or more whole batches without gaps. It is kept, not copied, until the entry is applied
-     * @return completes when the bytes are on disk. The first thread that calls its {@code get} or {@code join} flushes them, with
-     *     everything that was written before. Fails if they may not be on disk; then every later write fails, too
-     */
-    public CompletableFuture<Void> write(FrameId id, ByteBuffer payload) {
-        return writer.write(id, payload);
-    }
-
-    /**
      * Appends the payload of a committed entry, unless it was written before. For a Raft log that keeps all payloads until a checkpoint is
      * durable. This call never flushes: {@link LogSettings#writeBack} and the next checkpoint do.
      */
@@ -172,6 +160,8 @@ public final class PartitionLog implements Closeable {
      * Appends the payload of an entry that may not be committed, unless it was written before. It is on disk after {@link #flush}. Frames
      * must be in the order of their entries, so the caller first passes the earlier entries that may not be applied. The apply thread may
      * call {@link #ensureWritten} for those meanwhile.
+     *
+     * @param payload one or more whole batches without gaps
      */
     public void writeAhead(FrameId id, ByteBuffer payload) throws IOException {
         writer.writeOnce(id, payload);
@@ -203,14 +193,9 @@ public final class PartitionLog implements Closeable {
         return pending.after(index);
     }
 
-    /** Returns when everything that was written so far is on disk. */
+    /** Returns when everything that was written so far is on disk. If it fails, every later write fails, too. */
     public void flush() throws IOException {
         writer.flush();
-    }
-
-    /** The payload that {@link #write} got, until its entry is applied; otherwise null. */
-    public @Nullable ByteBuffer payloadInMemory(FrameId id) {
-        return payloads.inMemory(id);
     }
 
     /**
@@ -409,7 +394,7 @@ public final class PartitionLog implements Closeable {
 
     // ---- figures
 
-    /** Bytes that {@link #write} has written to segments since the log was opened. */
+    /** Bytes that were written to segments since the log was opened. */
     public long bytesWritten() {
         return writer.bytesWritten();
     }

@@ -16,13 +16,6 @@ final class PayloadReader {
         this.pending = pending;
     }
 
-    /** See {@link PartitionLog#payloadInMemory}. */
-    @Nullable
-    ByteBuffer inMemory(FrameId id) {
-        PendingFrame frame = pending.get(id);
-        return frame == null || frame.payload() == null ? null : frame.payload().duplicate();
-    }
-
     /** See {@link PartitionLog#readPayload}. */
     ByteBuffer read(FrameId id) throws IOException {
         while (true) {
@@ -73,9 +66,7 @@ final class PayloadReader {
     private @Nullable ByteBuffer find(FrameId id, List<Segment> current, List<Segment> retired) throws IOException {
         PendingFrame frame = pending.get(id);
         if (frame != null) {
-            return frame.payload() != null
-                    ? frame.payload().duplicate()
-                    : read(frame.segment(), frame.payloadPosition() - FrameHeader.BYTES, id);
+            return read(frame.segment(), frame.payloadPosition() - FrameHeader.BYTES, id);
         }
         ByteBuffer payload = find(current, id);
         return payload == null ? find(retired, id) : payload;

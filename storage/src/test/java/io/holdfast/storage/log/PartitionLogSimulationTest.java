@@ -220,7 +220,8 @@ class PartitionLogSimulationTest {
             } else if (random.nextBoolean()) { // bytes that no Raft entry knows of, maybe torn
                 ByteBuffer extra = Batches.of("unknown to Raft");
                 long index = entries.isEmpty() ? checkpointIndex + 1 : entries.lastKey() + 1;
-                log.write(new FrameId(index, term), extra).get();
+                log.writeAhead(new FrameId(index, term), extra);
+                log.flush();
                 Path last = lastSegment();
                 byte[] bytes = Files.readAllBytes(last);
                 Files.write(last, Arrays.copyOf(bytes, bytes.length - random.nextInt(extra.remaining())));

@@ -133,15 +133,13 @@ class PartitionLogTest {
         assertThat(log.takesAtOnce(new FrameId(3, 1))).isTrue();
     }
 
-    /** A follower that catches up can receive entries much faster than it applies them. */
     @Test
-    void shouldNotKeepPayloadsInMemoryThatAreWrittenAhead() throws Exception {
+    void shouldReadAPayloadThatIsNotFlushed() throws Exception {
         PartitionLog log = openWithWriteBack(new ArrayList<>());
         FrameId id = new FrameId(1, 1);
 
         log.writeAhead(id, Batches.of("one"));
 
-        assertThat(log.payloadInMemory(id)).isNull();
         assertThat(log.readPayload(id)).isEqualTo(Batches.of("one"));
     }
 
@@ -174,15 +172,14 @@ class PartitionLogTest {
     }
 
     @Test
-    void shouldFlushForTheOneThatWaitsAllThatWasWrittenBefore() throws Exception {
+    void shouldFlushAllThatWasWrittenBefore() throws Exception {
         PartitionLog log = open(LogCheckpoint.EMPTY);
-        CompletableFuture<Void> first = log.write(new FrameId(1, 1), Batches.of("a"));
-        CompletableFuture<Void> second = log.write(new FrameId(2, 1), Batches.of("b"));
-        assertThat(first).as("no thread has waited for it yet").isNotDone();
+        log.writeAhead(new FrameId(1, 1), Batches.of("a"));
+        log.writeAhead(new FrameId(2, 1), Batches.of("b"));
+        assertThat(log.flushes()).isZero();
 
-        second.join();
+        log.flush();
 
-        assertThat(first).isCompleted();
         assertThat(log.flushes()).as("one flush for both").isEqualTo(1);
     }
 
@@ -196,7 +193,8 @@ class PartitionLogTest {
         }
         PartitionLog after = open(LogCheckpoint.EMPTY, ids.toArray(new FrameId[0]));
 
-        after.write(new FrameId(99, 1), Batches.of("z")).join();
+        after.writeAhead(new FrameId(99, 1), Batches.of("z"));
+        after.flush();
 
         assertThat(files(".batches")).hasSize(2);
         assertThat(after.flushes()).as("both").isEqualTo(2);
@@ -207,7 +205,8 @@ class PartitionLogTest {
         PartitionLog log = open(LogCheckpoint.EMPTY);
         List<String> expected = fill(log, 1, 3);
         LogCheckpoint checkpoint = checkpoint(log);
-        log.write(new FrameId(4, 1), Batches.of("flushed")).join();
+        log.writeAhead(new FrameId(4, 1), Batches.of("flushed"));
+        log.flush();
         int flushed = (int) Files.size(lastSegment());
         TreeMap<FrameId, ByteBuffer> kept = new TreeMap<>(Comparator.comparing(FrameId::index));
         for (long index = 5; index < 8; index++) {
@@ -285,7 +284,8 @@ class PartitionLogTest {
     void shouldShowRecordsOnlyOnceApplied() throws Exception {
         PartitionLog log = open(LogCheckpoint.EMPTY);
         ByteBuffer batch = Batches.of("a", "b");
-        log.write(new FrameId(1, 1), batch).get();
+        log.writeAhead(new FrameId(1, 1), batch);
+        log.flush();
 
         assertThat(Batches.readAll(log, 1000)).isEmpty();
         assertThat(log.nextOffset()).isZero();
@@ -299,12 +299,15 @@ class PartitionLogTest {
     @Test
     void shouldKeepRejectedAndTruncatedBatchesOutOfSight() throws Exception {
         PartitionLog log = open(LogCheckpoint.EMPTY);
-        log.write(new FrameId(1, 1), Batches.of("rejected")).get();
+        log.writeAhead(new FrameId(1, 1), Batches.of("rejected"));
+        log.flush();
         log.apply(new FrameId(1, 1), 1, List.of());
-        log.write(new FrameId(2, 1), Batches.of("truncated")).get();
+        log.writeAhead(new FrameId(2, 1), Batches.of("truncated"));
+        log.flush();
         log.truncate(2);
         ByteBuffer good = Batches.of("good");
-        log.write(new FrameId(2, 2), good).get();
+        log.writeAhead(new FrameId(2, 2), good);
+        log.flush();
         log.apply(new FrameId(2, 2), 2, List.of(Batches.whole(good)));
 
         assertThat(Batches.readAll(log, 1000)).containsExactly("0=good");
@@ -317,7 +320,8 @@ class PartitionLogTest {
         append(log, 1, "a", "b");
         ByteBuffer overlap = Batches.of("b", "c", "d");
         AcceptedBatch whole = Batches.whole(overlap);
-        log.write(new FrameId(2, 1), overlap).get();
+        log.writeAhead(new FrameId(2, 1), overlap);
+        log.flush();
         log.apply(new FrameId(2, 1), 2, List.of(new AcceptedBatch(0, whole.batchBytes(), 2, 1, whole.crc())));
 
         assertThat(Batches.readAll(log, 1000)).containsExactly("0=a", "1=b", "2=c", "3=d");
@@ -435,7 +439,8 @@ class PartitionLogTest {
             ByteBuffer batch = Batches.of("payload " + i, "x".repeat(i));
             FrameId id = new FrameId(i, 1 + i / 50);
             written.put(id, batch);
-            log.write(id, batch).get();
+            log.writeAhead(id, batch);
+            log.flush();
             log.apply(id, i, i % 3 == 0 ? List.of() : List.of(Batches.whole(batch)));
         }
         for (Map.Entry<FrameId, ByteBuffer> entry : written.entrySet()) {
@@ -491,9 +496,11 @@ class PartitionLogTest {
         FrameId returned = new FrameId(1, 1);
         ByteBuffer large = Batches.of("x".repeat((int) SMALL.segmentBytesMax()));
         PartitionLog crashed = open(LogCheckpoint.EMPTY);
-        crashed.write(returned, large).get();
+        crashed.writeAhead(returned, large);
+        crashed.flush();
         crashed.truncate(1);
-        crashed.write(new FrameId(1, 2), Batches.of("replacement")).get();
+        crashed.writeAhead(new FrameId(1, 2), Batches.of("replacement"));
+        crashed.flush();
         crashed.close();
         PartitionLog log = open(LogCheckpoint.EMPTY, returned);
         log.apply(returned, 10, List.of(Batches.whole(large)));
@@ -675,7 +682,8 @@ class PartitionLogTest {
         LogCheckpoint checkpoint = checkpoint(log);
         ByteBuffer batch = Batches.of("young");
         FrameId young = new FrameId(201, 1);
-        log.write(young, batch).get();
+        log.writeAhead(young, batch);
+        log.flush();
         assertThat(files(".batches"))
                 .as("old ones, the one made of them, and the young")
                 .hasSizeGreaterThan(3);
@@ -692,9 +700,11 @@ class PartitionLogTest {
         PartitionLog log = open(LogCheckpoint.EMPTY);
         fill(log, 1, 10);
         LogCheckpoint checkpoint = checkpoint(log);
-        log.write(new FrameId(11, 1), Batches.of("whole")).get();
+        log.writeAhead(new FrameId(11, 1), Batches.of("whole"));
+        log.flush();
         long whole = Files.size(lastSegment());
-        log.write(new FrameId(12, 1), Batches.of("torn")).get();
+        log.writeAhead(new FrameId(12, 1), Batches.of("torn"));
+        log.flush();
         long size = Files.size(lastSegment());
         byte[] original = Files.readAllBytes(lastSegment());
 
@@ -718,13 +728,17 @@ class PartitionLogTest {
     @Test
     void shouldCutAWholeWriteThatIsOfNoEntry() throws Exception {
         PartitionLog log = open(LogCheckpoint.EMPTY);
-        log.write(new FrameId(1, 1), Batches.of("first")).get();
+        log.writeAhead(new FrameId(1, 1), Batches.of("first"));
+        log.flush();
         long first = Files.size(lastSegment());
-        log.write(new FrameId(2, 1), Batches.of("truncated")).get();
+        log.writeAhead(new FrameId(2, 1), Batches.of("truncated"));
+        log.flush();
         log.truncate(2);
-        log.write(new FrameId(2, 2), Batches.of("second")).get();
+        log.writeAhead(new FrameId(2, 2), Batches.of("second"));
+        log.flush();
         long second = Files.size(lastSegment());
-        log.write(new FrameId(3, 2), Batches.of("of no entry")).get();
+        log.writeAhead(new FrameId(3, 2), Batches.of("of no entry"));
+        log.flush();
 
         open(LogCheckpoint.EMPTY, new FrameId(1, 1), new FrameId(2, 2));
         assertThat(Files.size(lastSegment())).isEqualTo(second);
@@ -739,8 +753,10 @@ class PartitionLogTest {
         fill(log, 1, 5);
         LogCheckpoint checkpoint = checkpoint(log);
         long start = Files.size(lastSegment());
-        log.write(new FrameId(6, 1), Batches.of("six")).get();
-        log.write(new FrameId(7, 1), Batches.of("seven")).get();
+        log.writeAhead(new FrameId(6, 1), Batches.of("six"));
+        log.flush();
+        log.writeAhead(new FrameId(7, 1), Batches.of("seven"));
+        log.flush();
         byte[] original = Files.readAllBytes(lastSegment());
 
         for (int at = (int) start; at < original.length; at++) {
@@ -782,13 +798,14 @@ class PartitionLogTest {
     }
 
     @Test
-    void shouldKeepItsFilesWhenTheWritersThreadIsInterrupted() throws Exception {
+    void shouldKeepItsFilesWhenTheThreadThatFlushesIsInterrupted() throws Exception {
         PartitionLog log = open(LogCheckpoint.EMPTY);
         ByteBuffer batch = Batches.of("a");
+        log.writeAhead(new FrameId(1, 1), batch);
         Thread.currentThread().interrupt();
-        var written = log.write(new FrameId(1, 1), batch);
+        log.flush();
         assertThat(Thread.interrupted()).as("the interrupt is passed on").isTrue();
-        written.get();
+
         log.apply(new FrameId(1, 1), 1, List.of(Batches.whole(batch)));
         assertThat(Batches.readAll(log, 100)).containsExactly("0=a");
     }
@@ -830,7 +847,8 @@ class PartitionLogTest {
         append(log, 21, "later");
         grown.add("20=later");
         ByteBuffer unfinished = Batches.of("not applied");
-        log.write(new FrameId(22, 1), unfinished).get();
+        log.writeAhead(new FrameId(22, 1), unfinished);
+        log.flush();
 
         try (PartitionLog reader = PartitionLog.openToRead(directory.resolve("log"), IDENTITY, SMALL, checkpoint)) {
             assertThat(Batches.readAll(reader, 700)).isEqualTo(expected);
@@ -852,14 +870,13 @@ class PartitionLogTest {
 
     private PartitionLog openKeeping(LogCheckpoint checkpoint, Map<FrameId, ByteBuffer> kept, FrameId... required)
             throws IOException {
-        ExpectedFrames expected = new ExpectedFrames(
-                List.of(required),
-                kept.keySet(),
-                (wanted, to) -> kept.forEach((id, payload) -> {
-                    if (wanted.contains(id)) {
-                        to.accept(id, payload.duplicate());
-                    }
-                }));
+        ExpectedFrames expected = new ExpectedFrames(List.of(required), kept.keySet(), (wanted, to) -> {
+            for (FrameId id : kept.keySet()) {
+                if (wanted.contains(id)) {
+                    to.accept(id, kept.get(id).duplicate());
+                }
+            }
+        });
         PartitionLog log = PartitionLog.open(directory.resolve("log"), IDENTITY, SMALL, checkpoint, expected);
         opened.add(log);
         return log;
@@ -868,7 +885,8 @@ class PartitionLogTest {
     private static FrameId append(PartitionLog log, long index, String... values) throws Exception {
         ByteBuffer batch = Batches.of(values);
         FrameId id = new FrameId(index, 1);
-        log.write(id, batch).get();
+        log.writeAhead(id, batch);
+        log.flush();
         log.apply(id, index * 10, List.of(Batches.whole(batch)));
         return id;
     }

@@ -62,7 +62,8 @@ class SegmentNamesTest {
         try (PartitionLog log =
                 PartitionLog.open(directory, IDENTITY, SMALL, LogCheckpoint.EMPTY, ExpectedFrames.NONE)) {
             for (int i = 0; i < 30; i++) {
-                log.write(new FrameId(i + 1, 1), Batches.of("record " + i)).join();
+                log.writeAhead(new FrameId(i + 1, 1), Batches.of("record " + i));
+                log.flush();
                 written.add(i + "=record " + i);
             }
         }
