@@ -106,7 +106,7 @@ final class AcceptedLink extends SimpleChannelInboundHandler<ByteBuf> {
         if (!port.matches() || Integer.parseInt(port.group(1)) > PORT_MAX) { // the loop would fail when it answers
             throw new IOException("the address of " + sender + " is not host:port");
         }
-        String cluster = hello.hasRemaining() ? Frames.readText(hello) : "";
+        String cluster = Frames.readText(hello);
         if (ClusterIds.differ(clusterId, cluster)) {
             throw new IOException(ClusterIds.refusal(clusterId, cluster));
         }

@@ -19,10 +19,7 @@ final class Frames {
     /** "HFPART" and version 1. */
     static final long PREAMBLE = 0x4846_5041_5254_0001L;
 
-    /**
-     * The names of the sender and of the receiver, the sender's address and its cluster: each with its length (2). Older versions
-     * neither send nor read the cluster.
-     */
+    /** The names of the sender and of the receiver, the sender's address and its cluster: each with its length (2). */
     static final int HELLO = 0;
     /** {@link MessageFormat Messages}, without gaps. An empty frame shows that the sender lives. */
     static final int MESSAGES = 1;

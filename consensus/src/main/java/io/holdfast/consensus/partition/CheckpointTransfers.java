@@ -97,8 +97,7 @@ final class CheckpointTransfers {
 
         /** Whether the Raft log must keep the entries after this checkpoint. */
         private synchronized boolean needsLog() {
-            return !isOvertaken
-                    && (isComplete || !request.getRepeats() || nanoTime.getAsLong() - beganNanos <= SHORT_NANOS_MAX);
+            return !isOvertaken && (isComplete || nanoTime.getAsLong() - beganNanos <= SHORT_NANOS_MAX);
         }
 
         private synchronized void overtake() {
@@ -111,7 +110,7 @@ final class CheckpointTransfers {
 
         /** Returns false if the receiver must copy what has changed since. */
         private synchronized boolean complete() {
-            isComplete = needsLog() || !request.getRepeats();
+            isComplete = needsLog();
             return isComplete;
         }
 

@@ -221,7 +221,7 @@ class SharedEngineTest {
         start(1, SETTINGS);
         Node node = trio.node(0);
         for (String address : List.of("x", "x:", "x:70000")) {
-            assertThat(isGreetingAccepted(address, "cluster", 0)).isFalse();
+            assertThat(isGreetingAccepted(address, "cluster")).isFalse();
             assertThat(node.host().links().nodes().peer("9-i").address()).isEmpty();
         }
     }
@@ -230,10 +230,10 @@ class SharedEngineTest {
     void shouldRefuseOnlyGreetingsThatNameAnotherCluster() throws Exception {
         start(1, SETTINGS);
 
-        assertThat(isGreetingAccepted("127.0.0.1:1", "other", 0)).isFalse();
-        assertThat(isGreetingAccepted("127.0.0.1:1", "cluster", 0)).isTrue();
-        assertThat(isGreetingAccepted("127.0.0.1:1", "", Short.BYTES))
-                .as("of an older version")
+        assertThat(isGreetingAccepted("127.0.0.1:1", "other")).isFalse();
+        assertThat(isGreetingAccepted("127.0.0.1:1", "cluster")).isTrue();
+        assertThat(isGreetingAccepted("127.0.0.1:1", ""))
+                .as("of a node without a cluster")
                 .isTrue();
     }
 
@@ -242,16 +242,15 @@ class SharedEngineTest {
         start(1, SETTINGS);
         trio.node(0).hosts().refuse("9-i"::equals);
 
-        assertThat(isGreetingAccepted("127.0.0.1:1", "cluster", 0)).isFalse();
+        assertThat(isGreetingAccepted("127.0.0.1:1", "cluster")).isFalse();
     }
 
     /** Whether the node answers the leaderships that follow the greeting. */
-    private boolean isGreetingAccepted(String address, String clusterId, int bytesLeftOut) throws IOException {
+    private boolean isGreetingAccepted(String address, String clusterId) throws IOException {
         Peer node = trio.node(0).peer();
         ByteBuf hello =
                 Frames.hello(UnpooledByteBufAllocator.DEFAULT, new Peer(9, "i", address), clusterId, node.name());
-        Frames.finish(hello.skipBytes(Long.BYTES).writerIndex(hello.writerIndex() - bytesLeftOut));
-        hello.readerIndex(0).writeInt(1).writeByte(Frames.LEADERSHIPS);
+        hello.writeInt(1).writeByte(Frames.LEADERSHIPS);
         int port = Integer.parseInt(node.address().substring(node.address().indexOf(':') + 1));
         try (Socket socket = new Socket("127.0.0.1", port)) {
             socket.setSoTimeout(60_000);

@@ -38,12 +38,9 @@ final class DescribedPartitions {
             TopicRow topic = image.topic(other.getTopicId());
             if (topic != null) {
                 TopicPartition partition = name(topic, other.getPartition());
-                ConsumerGroupPartition owner = i < known.getOtherOwnersCount()
-                        ? known.getOtherOwners(i)
-                        : ConsumerGroupPartition.getDefaultInstance();
                 rows.put(
                         partition,
-                        owner.toBuilder()
+                        known.getOtherOwners(i).toBuilder()
                                 .setPartition(partition)
                                 .setCommitted(other.getOffset())
                                 .setMetadata(other.getMetadata()));

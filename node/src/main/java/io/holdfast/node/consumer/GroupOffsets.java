@@ -269,10 +269,7 @@ public final class GroupOffsets {
                         new Place(
                                 one.getPartition().getTopicId(),
                                 one.getPartition().getPartition()),
-                        new Committed(
-                                one.getCommitted(),
-                                known.getMetadata(i),
-                                i < known.getLeaderEpochsCount() ? known.getLeaderEpochs(i) : -1));
+                        new Committed(one.getCommitted(), known.getMetadata(i), known.getLeaderEpochs(i)));
             }
         }
         known.getOthersList()

@@ -41,10 +41,6 @@ public final class ClusterHealth {
     public static final HealthReport NOT_EXAMINED =
             HealthReport.newBuilder().setNotReady("the node is starting").build();
 
-    /** Stands for the report of a node whose version sends none. */
-    private static final HealthReport NOTHING_FOUND =
-            HealthReport.newBuilder().setMetadataVersion(Long.MAX_VALUE).build();
-
     private static final HelloRequest QUESTION =
             HelloRequest.newBuilder().setWantsHealth(true).build();
 
@@ -68,13 +64,8 @@ public final class ClusterHealth {
                 .handle((answer, failure) -> {
                     boolean answers = failure == null && answer.getNode().getNodeId() == id;
                     if (answers) {
-                        reported(
-                                id,
-                                answer.getNode().getIncarnation(),
-                                answer.hasHealth() ? answer.getHealth() : NOTHING_FOUND);
+                        reported(id, answer.getNode().getIncarnation(), answer.getHealth());
                         state.space().answered(id, answer);
-                    }
-                    if (answers) {
                         silent.remove(id);
                     } else {
                         silent.add(id);
