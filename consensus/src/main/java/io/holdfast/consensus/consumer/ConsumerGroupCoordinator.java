@@ -212,7 +212,7 @@ public final class ConsumerGroupCoordinator {
                 .thenAccept(result -> check(group, result));
     }
 
-    /** Changes the topics that keep records for members which only a gateway knows. Needs feature level 3. */
+    /** Changes the topics that keep records for members which only a gateway knows. */
     public CompletableFuture<Void> changeInterest(String group, Set<Long> addedTopicIds, Set<Long> removedTopicIds) {
         return commands.change(table -> {
                     ConsumerGroupState state = table.state(group);
@@ -250,7 +250,7 @@ public final class ConsumerGroupCoordinator {
                 });
     }
 
-    /** Completes with the locks that were granted. Needs feature level 4. */
+    /** Completes with the locks that were granted. */
     public CompletableFuture<List<PartitionLock>> changeLocks(String group, ConsumerGroupLocks locks) {
         return commands.change(
                         table -> GroupCommands.operation(group).setLocks(locks).build())

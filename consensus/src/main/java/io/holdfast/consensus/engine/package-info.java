@@ -7,8 +7,7 @@
  * stops delaying the checkpoint for a follower's copy. A failed write stops the process, instead of one replica after the other.
  *
  * <p>A message names only its group, so the receiver can have another number of loops. Each connection carries the leaderships of all
- * loops, except those of a stalled one, whose groups then elect other leaders. Below feature level 2, new replicas use the first loop,
- * because earlier versions read only its journal.
+ * loops, except those of a stalled one, whose groups then elect other leaders.
  */
 @NullMarked
 package io.holdfast.consensus.engine;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class HeaderFilter {
-    /** From feature level 3 on. */
+    /** Begins a filter in SQL. */
     public static final String SQL = "sql:";
 
     static final int BYTES_MAX = 1024;

@@ -48,7 +48,6 @@ public final class ReplicaCompaction implements ReplicaComponent {
     /**
      * Removes superseded records on all replicas.
      *
-     *
      * @throws IOException if the pass did not finish; records that it removed stay removed, and the next pass continues
      */
     public void run(CompactionPass.Scope scope, CompactionPass pass) throws IOException, InterruptedException {

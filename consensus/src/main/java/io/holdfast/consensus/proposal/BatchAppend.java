@@ -118,7 +118,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             return with(copy -> copy.dueMs = timeMs);
         }
 
-        /** Whether a batch with a due time travels in the payload, because it is too large for a command. Needs feature level 3. */
+        /** Whether a batch with a due time travels in the payload, because it is too large for a command. */
         public Terms withScheduledInPayload(boolean isInPayload) {
             return with(copy -> copy.isScheduledInPayload = isInPayload);
         }
@@ -128,7 +128,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             return with(copy -> copy.isNewPrepared = isNew);
         }
 
-        /** Schedules the record of a mirror's source at the position that it has there. Needs feature level 4. */
+        /** Schedules the record of a mirror's source at the position that it has there. */
         public Terms asCopyOf(SchedulePosition position, long mirrorEpoch) {
             CopiedSchedule origin = CopiedSchedule.newBuilder()
                     .setNumber(position.number())
@@ -180,7 +180,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             return with(copy -> copy.areBytesLent = true);
         }
 
-        /** Whether live subscribers do not get the records from the log. Needs feature level 2. */
+        /** Whether live subscribers do not get the records from the log. */
         public Terms withSkipLive(boolean skips) {
             return with(copy -> copy.skipsLive = skips);
         }
@@ -190,7 +190,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             return decided == null ? this : with(copy -> copy.relay = decided);
         }
 
-        /** Enters the batch into the partition's index of timestamps. Needs feature level 3. */
+        /** Enters the batch into the partition's index of timestamps. */
         public Terms withTimestampOf(RecordBatch batch) {
             return with(copy -> copy.indexedMs = batch.largestTimestampMs());
         }

@@ -18,11 +18,7 @@ public final class RestoredBatches {
 
     private RestoredBatches() {}
 
-    /**
-     * A gap, or a later time than that of the entry, needs feature level 3.
-     *
-     * @param gapBefore number of offsets before the batch that get no records
-     */
+    /** @param gapBefore number of offsets before the batch that get no records */
     public record Placed(ByteBuffer bytes, int gapBefore, long appendMs) {}
 
     /** @param skipFrom if the log ends at this offset, it skips to {@code firstOffset}; null if no gap is allowed */

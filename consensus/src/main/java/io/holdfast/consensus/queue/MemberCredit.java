@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The room of a member that asks again as soon as it has an answer. See {@link StandingCredit}. It needs feature level 2.
+ * The room of a member that asks again as soon as it has an answer. See {@link StandingCredit}.
  *
  * @param records how many records of the partition the member can hold, including those of the answer
  * @param releaseAtLeader gets the releases of uncollected leases if this replica stops leading. It must not block

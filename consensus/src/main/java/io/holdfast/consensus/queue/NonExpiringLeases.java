@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Leases that never expire, which a node takes for consumers of AMQP, STOMP and MQTT. They need no extensions. The leader releases them when
- * their node no longer has them, or has gone. They need feature level 2. Any thread.
+ * their node no longer has them, or has gone. Any thread.
  */
 public final class NonExpiringLeases {
     /** The duration to ask for: more than 1,000 years. */

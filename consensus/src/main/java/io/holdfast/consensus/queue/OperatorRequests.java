@@ -62,7 +62,7 @@ public final class OperatorRequests {
                 });
     }
 
-    /** Puts back a part of the group's state from a backup, after the seek to its floor. Needs feature level 3. */
+    /** Puts back a part of the group's state from a backup, after the seek to its floor. */
     public CompletableFuture<Void> restore(long groupId, QueueRestore part) {
         return coordinator
                 .change(table ->

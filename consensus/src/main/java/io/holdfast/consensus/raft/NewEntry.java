@@ -17,7 +17,7 @@ public record NewEntry(ByteBuffer command, @Nullable ByteBuffer payload) {
     /** Room for the headers that nodes add to a message, such as the history of a dead letter. */
     public static final int GROWTH_BYTES_MAX = 64 << 10;
 
-    /** Each engine takes a payload of this size, also if its entries are otherwise smaller. Nodes below feature level 3 do not. */
+    /** Each engine takes a payload of this size, also if its entries are otherwise smaller. */
     public static final int LARGE_PAYLOAD_BYTES = LARGE_BATCH_BYTES + GROWTH_BYTES_MAX;
 
     /** Stands for a payload that is part of the command. Empty. */

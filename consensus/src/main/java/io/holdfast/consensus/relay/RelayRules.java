@@ -13,8 +13,7 @@ import io.holdfast.subject.SubjectFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether records are relayed to bound queues, and on which terms. Null stands for records that are not relayed. Below feature level
- * 4, the terms are empty. Pure functions.
+ * Decides whether records are relayed to bound queues, and on which terms. Null stands for records that are not relayed. Pure functions.
  */
 public final class RelayRules {
     private RelayRules() {}

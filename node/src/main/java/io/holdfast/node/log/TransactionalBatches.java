@@ -15,13 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Passes the batches of clients to {@link BatchPublisher}: those of a transaction through the gate, and others directly. Any thread. */
 final class TransactionalBatches {
-    private final ClusterState state;
     private final AppendValidator appends;
     private final BatchPublisher publisher;
     private final TransactionGate gate;
 
     TransactionalBatches(ClusterState state, AppendValidator appends, TransactionGate gate) {
-        this.state = state;
         this.appends = appends;
         this.publisher = new BatchPublisher(state, appends);
         this.gate = gate;

@@ -21,14 +21,12 @@ import org.jspecify.annotations.Nullable;
 final class SessionStores {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
-    private final Router router;
     private final SessionWrites writes;
     private final Supplier<BoundQueues.Sender> sender;
     private volatile boolean hasSender;
     private volatile CompletableFuture<?> lastBegun = DONE;
 
     SessionStores(Router router, SessionWrites writes) {
-        this.router = router;
         this.writes = writes;
         sender = Suppliers.memoize(() -> router.queues().open());
     }
