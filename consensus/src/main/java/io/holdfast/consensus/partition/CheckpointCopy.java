@@ -9,6 +9,7 @@ import io.holdfast.internal.v1.FetchCheckpointResponse;
 import io.holdfast.internal.v1.FileChunk;
 import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.storage.log.CheckpointFiles;
+import io.holdfast.storage.log.Checksums;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.LogIdentity;
 import io.holdfast.storage.log.SegmentFiles;
@@ -92,7 +93,7 @@ final class CheckpointCopy implements Closeable {
 
     private void write(FileChunk chunk) throws IOException {
         ByteString data = chunk.getData();
-        if (CheckpointTransfers.crc(data.asReadOnlyByteBuffer()) != chunk.getCrc()) {
+        if (Checksums.crc32c(data.asReadOnlyByteBuffer()) != chunk.getCrc()) {
             throw new IOException(
                     "the checksum of a chunk of " + chunk.getFile() + " is wrong: it was damaged in transfer");
         }

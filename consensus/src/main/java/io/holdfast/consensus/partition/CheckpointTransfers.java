@@ -11,6 +11,7 @@ import io.holdfast.internal.v1.StoredRow;
 import io.holdfast.internal.v1.StoredRows;
 import io.holdfast.storage.log.CheckpointFiles.OpenFile;
 import io.holdfast.storage.log.CheckpointFiles.OpenSegment;
+import io.holdfast.storage.log.Checksums;
 import io.holdfast.storage.log.DamagedLogException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,7 +174,7 @@ final class CheckpointTransfers {
                         .setChunk(FileChunk.newBuilder()
                                 .setFile(file.name())
                                 .setPosition(position)
-                                .setCrc(crc(data))
+                                .setCrc(Checksums.crc32c(data))
                                 .setData(UnsafeByteOperations.unsafeWrap(data)))
                         .build());
                 position += data.limit();
@@ -193,11 +193,5 @@ final class CheckpointTransfers {
             }
             running.remove(this);
         }
-    }
-
-    static int crc(ByteBuffer data) {
-        CRC32C crc = new CRC32C();
-        crc.update(data.duplicate());
-        return (int) crc.getValue();
     }
 }

@@ -13,6 +13,7 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.storage.log.AcceptedBatch;
+import io.holdfast.storage.log.Checksums;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.ExpectedFrames;
 import io.holdfast.storage.log.FrameId;
@@ -287,7 +288,7 @@ class CheckpointCopyTest {
             return part.toBuilder()
                     .setChunk(part.getChunk().toBuilder()
                             .setData(ByteString.copyFrom(data))
-                            .setCrc(CheckpointTransfers.crc(ByteBuffer.wrap(data))))
+                            .setCrc(Checksums.crc32c(ByteBuffer.wrap(data))))
                     .build();
         };
 

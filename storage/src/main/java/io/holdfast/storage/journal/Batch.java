@@ -1,5 +1,6 @@
 package io.holdfast.storage.journal;
 
+import io.holdfast.storage.log.Checksums;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
@@ -80,7 +81,7 @@ final class Batch {
                 .put((byte) (isMembers ? 1 : 0))
                 .putInt(data.remaining());
         int position = bytes.position();
-        bytes.putInt(checksum(data)).put(data.duplicate());
+        bytes.putInt(Checksums.crc32c(data)).put(data.duplicate());
         return position;
     }
 
@@ -177,12 +178,6 @@ final class Batch {
 
     static long sequenceAt(ByteBuffer bytes, int position) {
         return bytes.getLong(position + 12);
-    }
-
-    static int checksum(ByteBuffer data) {
-        CRC32C crc = new CRC32C();
-        crc.update(data.duplicate());
-        return (int) crc.getValue();
     }
 
     /** @param batch from its magic on */

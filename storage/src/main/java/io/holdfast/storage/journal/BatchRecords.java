@@ -1,5 +1,6 @@
 package io.holdfast.storage.journal;
 
+import io.holdfast.storage.log.Checksums;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,7 @@ final class BatchRecords {
             implements Parsed {
         /** The bits in which the checksum of the data differs from the stored one. */
         int checksumError(ByteBuffer batch) {
-            return batch.getInt(position) ^ Batch.checksum(batch.slice(position + Batch.CHECKSUM_BYTES, length));
+            return batch.getInt(position) ^ Checksums.crc32c(batch.slice(position + Batch.CHECKSUM_BYTES, length));
         }
 
         int end() {

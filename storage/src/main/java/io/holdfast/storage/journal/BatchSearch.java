@@ -2,6 +2,7 @@ package io.holdfast.storage.journal;
 
 import static io.holdfast.storage.journal.JournalFile.ALIGNMENT;
 
+import io.holdfast.storage.log.Checksums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -62,7 +63,7 @@ final class BatchSearch {
     private int checksumBefore(long position) throws IOException {
         int rest = (int) (position % ALIGNMENT);
         file.read(part.clear().limit(rest), position - rest);
-        return Crc.shift(checksums()[(int) (position / ALIGNMENT)], rest) ^ Batch.checksum(part.flip());
+        return Crc.shift(checksums()[(int) (position / ALIGNMENT)], rest) ^ Checksums.crc32c(part.flip());
     }
 
     private int[] checksums() throws IOException {

@@ -1,5 +1,6 @@
 package io.holdfast.storage.journal;
 
+import io.holdfast.storage.log.Checksums;
 import io.holdfast.storage.log.DurableDirectory;
 import io.holdfast.storage.log.FlushedMark;
 import java.io.Closeable;
@@ -312,7 +313,7 @@ public final class Journal implements Closeable {
             file.read(bytes, place.position());
         }
         bytes.flip();
-        if (bytes.remaining() < Batch.CHECKSUM_BYTES + place.length() || bytes.getInt() != Batch.checksum(bytes)) {
+        if (bytes.remaining() < Batch.CHECKSUM_BYTES + place.length() || bytes.getInt() != Checksums.crc32c(bytes)) {
             old.damaged(file);
             throw new IllegalStateException(file.damageAt(place.position()) + ": an entry does not match its checksum");
         }

@@ -1,5 +1,6 @@
 package io.holdfast.storage.journal;
 
+import io.holdfast.storage.log.Checksums;
 import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -190,7 +191,7 @@ final class JournalRewrite {
                 part.changesOfMembers().contains(index),
                 entries.lacksPayload(index),
                 bytes.position(Batch.CHECKSUM_BYTES));
-        batch.replaceChecksum(position, isCutOff ? ~Batch.checksum(bytes) : bytes.getInt(0));
+        batch.replaceChecksum(position, isCutOff ? ~Checksums.crc32c(bytes) : bytes.getInt(0));
         return position;
     }
 

@@ -2,7 +2,6 @@ package io.holdfast.storage.log;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,15 +69,13 @@ public record BatchEntry(
         out.putLong(baseOffset).putInt(recordCount).putInt(skippedRecords);
         out.putLong(position).putInt(batchBytes).putInt(batchCrc);
         out.putLong(raftIndex).putLong(term).putLong(appendMs).putInt(bytesToFrameEnd);
-        out.putInt(FrameHeader.crc(out.duplicate().flip()));
+        out.putInt(Checksums.crc32c(out.duplicate().flip()));
         return out.flip();
     }
 
     /** Decodes the entry at a position of the buffer. Null if it does not match its checksum. */
     static @Nullable BatchEntry decode(ByteBuffer in, int at) {
-        CRC32C crc = new CRC32C();
-        crc.update(in.slice(at, CRC_AT));
-        if ((int) crc.getValue() != in.getInt(at + CRC_AT)) {
+        if (Checksums.crc32c(in.slice(at, CRC_AT)) != in.getInt(at + CRC_AT)) {
             return null;
         }
         return new BatchEntry(

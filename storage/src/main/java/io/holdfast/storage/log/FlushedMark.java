@@ -42,7 +42,7 @@ public final class FlushedMark implements Closeable {
     public static OptionalLong find(Path folder) throws IOException {
         ByteBuffer mark = ByteBuffer.allocate(BYTES + 1);
         try (FileChannel file = FileChannel.open(fileIn(folder))) {
-            return file.read(mark, 0) == BYTES && mark.getInt(Long.BYTES) == FrameHeader.crc(mark.slice(0, Long.BYTES))
+            return file.read(mark, 0) == BYTES && mark.getInt(Long.BYTES) == Checksums.crc32c(mark.slice(0, Long.BYTES))
                     ? OptionalLong.of(mark.getLong(0))
                     : OptionalLong.empty();
         } catch (IOException e) {
@@ -78,7 +78,7 @@ public final class FlushedMark implements Closeable {
             channel = to;
         }
         buffer.clear().putLong(flushed);
-        buffer.putInt(FrameHeader.crc(buffer.slice(0, Long.BYTES))).flip();
+        buffer.putInt(Checksums.crc32c(buffer.slice(0, Long.BYTES))).flip();
         to.write(buffer, 0);
         index = flushed;
     }

@@ -1,7 +1,6 @@
 package io.holdfast.storage.log;
 
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +21,7 @@ record FrameHeader(FrameId id, int length, int payloadCrc) {
     private static final int CRC_AT = 28;
 
     static FrameHeader of(FrameId id, ByteBuffer payload) {
-        return new FrameHeader(id, payload.remaining(), crc(payload));
+        return new FrameHeader(id, payload.remaining(), Checksums.crc32c(payload));
     }
 
     ByteBuffer encode() {
@@ -32,7 +31,7 @@ record FrameHeader(FrameId id, int length, int payloadCrc) {
                 .putLong(id.index())
                 .putLong(id.term())
                 .putInt(payloadCrc);
-        header.putInt(crc(header.duplicate().flip()));
+        header.putInt(Checksums.crc32c(header.duplicate().flip()));
         return header.flip();
     }
 
@@ -42,15 +41,9 @@ record FrameHeader(FrameId id, int length, int payloadCrc) {
         if (in.remaining() < BYTES || in.getInt(0) != MAGIC) {
             return null;
         }
-        if (crc(in.slice(0, CRC_AT)) != in.getInt(CRC_AT) || in.getInt(4) < 0) {
+        if (Checksums.crc32c(in.slice(0, CRC_AT)) != in.getInt(CRC_AT) || in.getInt(4) < 0) {
             return null;
         }
         return new FrameHeader(new FrameId(in.getLong(8), in.getLong(16)), in.getInt(4), in.getInt(24));
-    }
-
-    static int crc(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.duplicate());
-        return (int) crc.getValue();
     }
 }

@@ -204,7 +204,7 @@ final class LogRecovery {
         while (mayHaveNeededFrames) {
             FrameHeader header = segment.headerAt(position);
             long payloadAt = position + FrameHeader.BYTES;
-            if (header == null || FrameHeader.crc(segment.read(payloadAt, header.length())) != header.payloadCrc()) {
+            if (header == null || Checksums.crc32c(segment.read(payloadAt, header.length())) != header.payloadCrc()) {
                 break;
             }
             long next = payloadAt + header.length();

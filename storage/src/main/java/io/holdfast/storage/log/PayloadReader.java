@@ -111,7 +111,7 @@ final class PayloadReader {
             throw new DamagedLogException(segment + " at " + headerAt + " has no frame of " + id);
         }
         ByteBuffer payload = segment.read(headerAt + FrameHeader.BYTES, header.length());
-        if (FrameHeader.crc(payload) != header.payloadCrc()) {
+        if (Checksums.crc32c(payload) != header.payloadCrc()) {
             throw new DamagedLogException(
                     segment + " at " + headerAt + ": frame of " + id + " does not match its checksum");
         }

@@ -89,7 +89,7 @@ final class RemovedOffsets implements Closeable {
         GrowingFile.readFully(channel, bytes, firstRange * BYTES, file);
         List<OffsetRange> read = new ArrayList<>(ranges);
         for (int at = 0; at < bytes.capacity(); at += BYTES) {
-            if (FrameHeader.crc(bytes.slice(at, CRC_AT)) != bytes.getInt(at + CRC_AT)) {
+            if (Checksums.crc32c(bytes.slice(at, CRC_AT)) != bytes.getInt(at + CRC_AT)) {
                 throw new DamagedLogException(
                         file + " at " + (firstRange * BYTES + at) + " does not match its checksum");
             }
@@ -120,7 +120,7 @@ final class RemovedOffsets implements Closeable {
         for (OffsetRange range : ranges) {
             int at = out.position();
             out.putLong(range.from()).putInt((int) (range.until() - range.from()));
-            out.putInt(FrameHeader.crc(out.slice(at, CRC_AT)));
+            out.putInt(Checksums.crc32c(out.slice(at, CRC_AT)));
         }
         out.flip();
         GrowingFile.writeFully(channel, out, count * BYTES);

@@ -18,12 +18,12 @@ record SegmentHeader(LogIdentity identity, long firstIndex) {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
         bytes.putLong(MAGIC).putInt(VERSION).putLong(identity.topicId()).putInt(identity.partition());
         bytes.putLong(firstIndex).putInt(0);
-        bytes.putInt(FrameHeader.crc(bytes.duplicate().flip()));
+        bytes.putInt(Checksums.crc32c(bytes.duplicate().flip()));
         return bytes.flip();
     }
 
     static boolean isIntact(ByteBuffer bytes) {
-        return FrameHeader.crc(bytes.slice(0, BYTES - 4)) == bytes.getInt(BYTES - 4);
+        return Checksums.crc32c(bytes.slice(0, BYTES - 4)) == bytes.getInt(BYTES - 4);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.holdfast.storage.state;
 
+import io.holdfast.storage.log.Checksums;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.state.StateTables.Table;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /**
  * Tells damage from a power failure in a write-ahead log of RocksDB, if no mark says what was flushed. Earlier versions write no mark.
@@ -88,9 +88,8 @@ final class UnmarkedLog {
         if (end > block.limit() || block.get(at + TYPE_AT) == 0) {
             return false;
         }
-        CRC32C crc = new CRC32C();
-        crc.update(block.array(), at + TYPE_AT, end - at - TYPE_AT);
-        return Integer.rotateRight((int) crc.getValue(), 15) + CRC_MASK == block.getInt(at);
+        int crc = Checksums.crc32c(ByteBuffer.wrap(block.array(), at + TYPE_AT, end - at - TYPE_AT));
+        return Integer.rotateRight(crc, 15) + CRC_MASK == block.getInt(at);
     }
 
     private static boolean isFlushedUpdate(ByteBuffer record) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.storage.log.Checksums;
 import io.holdfast.storage.log.DamagedLogException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -268,10 +269,10 @@ class JournalDamageTest {
         byte[] bytes = new byte[70_000];
         random.nextBytes(bytes);
         for (int split : new int[] {0, 1, 511, 4097, bytes.length}) {
-            int first = Batch.checksum(ByteBuffer.wrap(bytes, 0, split));
-            int second = Batch.checksum(ByteBuffer.wrap(bytes, split, bytes.length - split));
+            int first = Checksums.crc32c(ByteBuffer.wrap(bytes, 0, split));
+            int second = Checksums.crc32c(ByteBuffer.wrap(bytes, split, bytes.length - split));
             assertThat(Crc.shift(first, bytes.length - split) ^ second)
-                    .isEqualTo(Batch.checksum(ByteBuffer.wrap(bytes)));
+                    .isEqualTo(Checksums.crc32c(ByteBuffer.wrap(bytes)));
         }
     }
 }

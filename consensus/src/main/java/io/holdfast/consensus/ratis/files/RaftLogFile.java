@@ -1,5 +1,6 @@
 package io.holdfast.consensus.ratis.files;
 
+import io.holdfast.storage.log.Checksums;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.ReadErrors;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
@@ -122,8 +122,6 @@ public record RaftLogFile(
     }
 
     static int checksum(byte[] bytes, int from, int to) {
-        CRC32C sum = new CRC32C();
-        sum.update(bytes, from, to - from);
-        return (int) sum.getValue();
+        return Checksums.crc32c(ByteBuffer.wrap(bytes, from, to - from));
     }
 }
