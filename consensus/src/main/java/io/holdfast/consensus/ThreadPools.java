@@ -44,7 +44,7 @@ public final class ThreadPools {
         });
     }
 
-    /** Makes daemon threads that all have this name. */
+    /** Makes daemon threads that have this name. A {@code %d} in it stands for the number of the thread. */
     public static ThreadFactory daemons(String name) {
         return new ThreadFactoryBuilder().setNameFormat(name).setDaemon(true).build();
     }

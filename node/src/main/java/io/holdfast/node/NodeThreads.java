@@ -1,12 +1,12 @@
 package io.holdfast.node;
 
 import io.holdfast.consensus.ThreadPools;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** The node's threads: for requests, for blocking work, for timers, and one for reconciliation. */
 final class NodeThreads implements AutoCloseable {
@@ -16,6 +16,9 @@ final class NodeThreads implements AutoCloseable {
     private static final int UPLOAD_THREADS = 2;
     private static final int OPENER_THREADS = 16;
     private static final int STARTER_THREADS = 64;
+
+    /** The newest first, so the timers stop before the pools to which they pass tasks. */
+    private final Deque<ExecutorService> all = new ArrayDeque<>();
 
     final ExecutorService requests = pool("request", REQUEST_THREADS);
     /** Answers pings, even while all other pools wait for the disk. */
@@ -51,46 +54,25 @@ final class NodeThreads implements AutoCloseable {
     final ScheduledExecutorService memory = timer("memory");
     final ScheduledExecutorService space = timer("disk-space");
 
-    private static ExecutorService pool(String name, int threads) {
-        return ThreadPools.upTo(threads, factory(name));
+    private ExecutorService pool(String name, int threads) {
+        ExecutorService pool = ThreadPools.upTo(threads, factory(name));
+        all.push(pool);
+        return pool;
     }
 
-    private static ScheduledExecutorService timer(String name) {
+    private ScheduledExecutorService timer(String name) {
         ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, factory(name));
         timer.setRemoveOnCancelPolicy(true);
+        all.push(timer);
         return timer;
     }
 
     private static ThreadFactory factory(String name) {
-        AtomicInteger number = new AtomicInteger();
-        return task -> {
-            Thread thread = Executors.defaultThreadFactory().newThread(task);
-            thread.setName(name + "-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
+        return ThreadPools.daemons(name + "-%d");
     }
 
     @Override
     public void close() {
-        space.shutdownNow();
-        memory.shutdownNow();
-        health.shutdownNow();
-        reconciler.shutdownNow();
-        timer.shutdownNow();
-        requests.shutdownNow();
-        pings.shutdownNow();
-        scrapes.shutdownNow();
-        cluster.shutdownNow();
-        leaderEvents.shutdownNow();
-        streamReads.shutdownNow();
-        blocking.shutdownNow();
-        uploads.shutdownNow();
-        receivers.shutdownNow();
-        senders.shutdownNow();
-        openers.shutdownNow();
-        starters.shutdownNow();
-        deleters.shutdownNow();
-        movers.shutdownNow();
+        all.forEach(ExecutorService::shutdownNow);
     }
 }

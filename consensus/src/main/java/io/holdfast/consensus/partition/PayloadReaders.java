@@ -1,10 +1,10 @@
 package io.holdfast.consensus.partition;
 
+import io.holdfast.consensus.ThreadPools;
 import java.io.Closeable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The threads that read payloads from disk for followers when the payloads are no longer in memory. All partitions of a node share them.
@@ -15,12 +15,7 @@ public final class PayloadReaders implements Closeable {
     private final ExecutorService threads;
 
     public PayloadReaders(int threadCount) {
-        AtomicInteger number = new AtomicInteger();
-        threads = Executors.newFixedThreadPool(threadCount, task -> {
-            Thread thread = new Thread(task, "payload-reader-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        });
+        threads = Executors.newFixedThreadPool(threadCount, ThreadPools.daemons("payload-reader-%d"));
     }
 
     /** Runs a read. These threads are never interrupted, because an interrupt would close the files they read. */

@@ -5,6 +5,7 @@ import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.grpc.util.AdvancedTlsX509TrustManager;
 import io.grpc.util.AdvancedTlsX509TrustManager.SslSocketAndEnginePeerVerifier;
 import io.grpc.util.AdvancedTlsX509TrustManager.Verification;
+import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.ratis.transport.TransportTls;
 import io.holdfast.pem.Identity;
 import io.netty.handler.ssl.ClientAuth;
@@ -45,11 +46,8 @@ public final class NodeTls implements Closeable {
     private final NodeSignatures signatures = new NodeSignatures(this::certificates);
     private volatile NodeCertificates certificates;
     private volatile BooleanSupplier allNodesAccept = () -> false;
-    private final ScheduledExecutorService reloader = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "certificates");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService reloader =
+            Executors.newSingleThreadScheduledExecutor(ThreadPools.daemons("certificates"));
 
     /**
      * @param acceptsPlaintext whether to accept unencrypted connections too, while a cluster changes to encryption

@@ -1,6 +1,5 @@
 package io.holdfast.consensus.ratis.host;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
@@ -42,12 +41,7 @@ final class RatisRequests {
     private static final long CHECKPOINT_TIMEOUT_MS = 30_000;
     private static final int ANSWER_THREADS = 4;
     /** They end when they are idle, so nobody has to stop them. */
-    private static final Executor ANSWERS = ThreadPools.upTo(
-            ANSWER_THREADS,
-            new ThreadFactoryBuilder()
-                    .setNameFormat("raft-answer-%d")
-                    .setDaemon(true)
-                    .build());
+    private static final Executor ANSWERS = ThreadPools.upTo(ANSWER_THREADS, ThreadPools.daemons("raft-answer-%d"));
 
     private final RaftServer server;
     private final GroupId group;
