@@ -15,6 +15,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.NodeState;
 import io.holdfast.v1.QueueDeclaration;
+import io.holdfast.v1.TopicPartition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -365,5 +366,14 @@ public final class MetadataImage {
 
     public static GroupId group(TopicRow topic, int partition) {
         return GroupId.ofPartition(topic.getTopicId(), partition);
+    }
+
+    /** A partition as the API names it. */
+    public static TopicPartition topicPartition(TopicRow topic, int partition) {
+        return TopicPartition.newBuilder()
+                .setTopic(topic.getName())
+                .setTopicId(topic.getTopicId())
+                .setPartition(partition)
+                .build();
     }
 }

@@ -209,11 +209,8 @@ final class ClusterReport {
             DescribeClusterResponse.Builder response, TopicRow topic, boolean countsRecords, Predicate<String> maySee) {
         for (int p = 0; p < topic.getAssignmentsCount(); p++) {
             GroupId group = GroupId.ofPartition(topic.getTopicId(), p);
-            ReplicaStatus.Builder status = ReplicaStatus.newBuilder()
-                    .setPartition(TopicPartition.newBuilder()
-                            .setTopic(topic.getName())
-                            .setTopicId(topic.getTopicId())
-                            .setPartition(p));
+            ReplicaStatus.Builder status =
+                    ReplicaStatus.newBuilder().setPartition(MetadataImage.topicPartition(topic, p));
             PartitionReplica replica = state.replica(group);
             String damage = state.damaged().here().get(group);
             if (replica != null) {

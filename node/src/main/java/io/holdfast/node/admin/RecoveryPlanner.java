@@ -22,7 +22,6 @@ import io.holdfast.internal.v1.VoterSet;
 import io.holdfast.v1.LostPartition;
 import io.holdfast.v1.PlanRecoveryRequest;
 import io.holdfast.v1.PlanRecoveryResponse;
-import io.holdfast.v1.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -227,11 +226,7 @@ final class RecoveryPlanner {
                         .setTopicId(topic.getTopicId())
                         .setPartition(p))
                 .setExpectedRecovery(last.getId());
-        LostPartition.Builder shown = plan.addPartitionsBuilder()
-                .setPartition(TopicPartition.newBuilder()
-                        .setTopic(topic.getName())
-                        .setTopicId(topic.getTopicId())
-                        .setPartition(p));
+        LostPartition.Builder shown = plan.addPartitionsBuilder().setPartition(MetadataImage.topicPartition(topic, p));
         if (best != null) {
             shown.setSurvivorNode(best.getSurvivor().getNodeId())
                     .setEndOffset(best.getSurvivor().getEndOffset());

@@ -26,7 +26,6 @@ import io.holdfast.v1.ResourceType;
 import io.holdfast.v1.Route;
 import io.holdfast.v1.RouteServiceGrpc;
 import io.holdfast.v1.SplitOff;
-import io.holdfast.v1.TopicPartition;
 import io.holdfast.v1.WatchRoutesResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -190,10 +189,7 @@ public final class RouteOperations {
         boolean splitting = TopicKeys.isSplitting(assignment);
         KeyRange keys = TopicKeys.range(topic, partition);
         Route.Builder route = Route.newBuilder()
-                .setPartition(TopicPartition.newBuilder()
-                        .setTopic(topic.getName())
-                        .setTopicId(topic.getTopicId())
-                        .setPartition(partition))
+                .setPartition(MetadataImage.topicPartition(topic, partition))
                 .setLeaderNode(leaderKnown ? state.answeringLeader(group) : 0)
                 .setTerm(replica == null ? 0 : replica.group().term())
                 .addAllReplicaNodes(assignment.getReplicaNodesList())

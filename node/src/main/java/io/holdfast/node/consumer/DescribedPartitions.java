@@ -37,7 +37,7 @@ final class DescribedPartitions {
             OffsetRow other = known.getOthers(i);
             TopicRow topic = image.topic(other.getTopicId());
             if (topic != null) {
-                TopicPartition partition = name(topic, other.getPartition());
+                TopicPartition partition = MetadataImage.topicPartition(topic, other.getPartition());
                 rows.put(
                         partition,
                         known.getOtherOwners(i).toBuilder()
@@ -57,7 +57,7 @@ final class DescribedPartitions {
         for (ConsumerGroupPositions position : positions) {
             TopicRow topic = image.topic(position.getTopicId());
             for (int number = 0; topic != null && number < topic.getAssignmentsCount(); number++) {
-                TopicPartition partition = name(topic, number);
+                TopicPartition partition = MetadataImage.topicPartition(topic, number);
                 rows.putIfAbsent(partition, ConsumerGroupPartition.newBuilder().setPartition(partition));
                 starts.put(partition, Positions.start(position, number));
             }
@@ -68,7 +68,8 @@ final class DescribedPartitions {
     void setOwner(String memberId, List<TopicPartition> owned) {
         for (TopicPartition partition : owned) {
             TopicRow topic = image.topics().get(partition.getTopic());
-            ConsumerGroupPartition.Builder row = topic == null ? null : rows.get(name(topic, partition.getPartition()));
+            ConsumerGroupPartition.Builder row =
+                    topic == null ? null : rows.get(MetadataImage.topicPartition(topic, partition.getPartition()));
             if (row != null) {
                 row.setMemberId(memberId);
             }
@@ -77,13 +78,5 @@ final class DescribedPartitions {
 
     void forEach(BiConsumer<ConsumerGroupPartition, Start> action) {
         rows.forEach((partition, row) -> action.accept(row.build(), starts.getOrDefault(partition, END)));
-    }
-
-    private static TopicPartition name(TopicRow topic, int number) {
-        return TopicPartition.newBuilder()
-                .setTopic(topic.getName())
-                .setTopicId(topic.getTopicId())
-                .setPartition(number)
-                .build();
     }
 }

@@ -2,6 +2,7 @@ package io.holdfast.node.consumer;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ConsumerGroupCommit;
@@ -97,11 +98,7 @@ final class GroupCommits {
         if (topic == null || number >= topic.getAssignmentsCount()) {
             return CompletableFuture.completedFuture(valid); // no member owns it
         }
-        TopicPartition partition = TopicPartition.newBuilder()
-                .setTopic(topic.getName())
-                .setTopicId(topic.getTopicId())
-                .setPartition(number)
-                .build();
+        TopicPartition partition = MetadataImage.topicPartition(topic, number);
         return CompletableFuture.completedFuture(partition)
                 .thenCompose(same -> endFrom(context, partition, commit.getOffset()))
                 .handle((end, failure) -> failure != null || commit.getOffset() <= end

@@ -1,6 +1,7 @@
 package io.holdfast.node.consumer;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.ConsumerGroupSeek;
 import io.holdfast.internal.v1.DescribeInShardResponse;
 import io.holdfast.internal.v1.MeasureLagResponse;
@@ -92,11 +93,7 @@ final class GroupSeek {
             int first = target.hasPartition() ? target.getPartition() : 0;
             int last = target.hasPartition() ? first : topic.getAssignmentsCount() - 1;
             for (int p = first; p <= last; p++) {
-                TopicPartition partition = TopicPartition.newBuilder()
-                        .setTopic(topic.getName())
-                        .setTopicId(topic.getTopicId())
-                        .setPartition(p)
-                        .build();
+                TopicPartition partition = MetadataImage.topicPartition(topic, p);
                 plan.add(lag.measure(context, partition, target.getTo(), true).thenApply(facts -> {
                     checkInLog(partition, target.getTo(), facts);
                     SoughtOffset.Builder one =

@@ -5,6 +5,7 @@ import io.grpc.Channel;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.component.SkippedOffsets;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -268,11 +269,7 @@ public final class LogOperations {
     CompletableFuture<List<Long>> ends(RequestContext context, TopicRow topic) {
         RequestContext own = node.ownRequest().withDeadline(context.left());
         List<TopicPartition> partitions = IntStream.range(0, topic.getAssignmentsCount())
-                .mapToObj(partition -> TopicPartition.newBuilder()
-                        .setTopic(topic.getName())
-                        .setTopicId(topic.getTopicId())
-                        .setPartition(partition)
-                        .build())
+                .mapToObj(partition -> MetadataImage.topicPartition(topic, partition))
                 .toList();
         Start latest = Start.newBuilder().setLatest(true).build();
         return node.forwarder()

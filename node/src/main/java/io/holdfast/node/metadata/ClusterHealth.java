@@ -149,13 +149,7 @@ public final class ClusterHealth {
                 GroupHealth health = of(MetadataImage.group(topic, p));
                 if (health.condition() != GroupCondition.GROUP_CONDITION_HEALTHY
                         && !health.replicas().isEmpty()) {
-                    impaired.put(
-                            TopicPartition.newBuilder()
-                                    .setTopic(topic.getName())
-                                    .setTopicId(topic.getTopicId())
-                                    .setPartition(p)
-                                    .build(),
-                            health);
+                    impaired.put(MetadataImage.topicPartition(topic, p), health);
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.holdfast.node.thinclient;
 
 import com.google.common.collect.Iterables;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.follow.HomeReads;
 import io.holdfast.node.log.follow.LogFollower;
@@ -69,7 +70,7 @@ final class FollowCall extends DeliveringCall<FollowResponse> implements Request
         }
         after(
                 GrpcFutures.all(chosen.stream()
-                        .map(p -> HomeReads.partition(topic, p))
+                        .map(p -> MetadataImage.topicPartition(topic, p))
                         .map(partition -> checkStart(request, partition).thenCompose(ok -> find(request, partition)))
                         .toList()),
                 ranges -> {
@@ -165,7 +166,7 @@ final class FollowCall extends DeliveringCall<FollowResponse> implements Request
         private TopicRow topic;
 
         Partitions(FollowRequest request, TopicRow topic) {
-            super(FollowCall.this, HomeReads.partition(topic, 0));
+            super(FollowCall.this, MetadataImage.topicPartition(topic, 0));
             this.request = request;
             this.topic = topic;
         }

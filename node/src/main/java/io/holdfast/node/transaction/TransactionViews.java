@@ -25,7 +25,6 @@ import io.holdfast.v1.DescribeTransactionResponse;
 import io.holdfast.v1.ListTransactionsRequest;
 import io.holdfast.v1.ListTransactionsResponse;
 import io.holdfast.v1.ResourceType;
-import io.holdfast.v1.TopicPartition;
 import io.holdfast.v1.Transaction;
 import io.holdfast.v1.TransactionState;
 import java.util.Comparator;
@@ -126,10 +125,7 @@ final class TransactionViews {
             if (topic != null
                     && TopicRole.permits(topic, TopicUse.LIST)
                     && maySee(context, ResourceType.RESOURCE_TYPE_TOPIC, topic.getName())) {
-                response.addPartitions(TopicPartition.newBuilder()
-                        .setTopic(topic.getName())
-                        .setTopicId(topic.getTopicId())
-                        .setPartition(participant.getPartition()));
+                response.addPartitions(MetadataImage.topicPartition(topic, participant.getPartition()));
             }
         }
         active.getConsumerGroupsList().stream()

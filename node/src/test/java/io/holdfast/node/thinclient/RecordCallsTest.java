@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataCommands;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.CreateTopicCommand;
 import io.holdfast.internal.v1.HealthReport;
@@ -15,7 +16,6 @@ import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.RaiseFeatureLevelCommand;
 import io.holdfast.internal.v1.RegisterNodeCommand;
-import io.holdfast.node.log.follow.HomeReads;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.FakeClient;
 import io.holdfast.node.request.NodeContext;
@@ -56,7 +56,7 @@ class RecordCallsTest {
         FollowCall call = new FollowCall(
                 new RecordServices.Shared(node, null, null, null, null, null), node.ownRequest(), client);
         AssignedPartition.Builder assigned = AssignedPartition.newBuilder();
-        assigned.getOwnershipBuilder().setPartition(HomeReads.partition(state.topic("t"), 0));
+        assigned.getOwnershipBuilder().setPartition(MetadataImage.topicPartition(state.topic("t"), 0));
         topic = new MemberPartition(call, assigned.build(), null, response -> {}).new Reads();
         topic.next().put(0, 7L);
     }

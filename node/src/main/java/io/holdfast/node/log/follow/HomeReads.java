@@ -3,6 +3,7 @@ package io.holdfast.node.log.follow;
 import com.google.protobuf.util.Durations;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
@@ -67,14 +68,6 @@ public final class HomeReads {
                 readOne(partition, Start.newBuilder().setLatest(true).build()));
     }
 
-    public static TopicPartition partition(TopicRow topic, int partition) {
-        return TopicPartition.newBuilder()
-                .setTopic(topic.getName())
-                .setTopicId(topic.getTopicId())
-                .setPartition(partition)
-                .build();
-    }
-
     /** A read for a {@link LogFollower}. The request has no consistency and does not wait. */
     public CompletableFuture<ReadResponse> follow(ReadRequest request) {
         return follow(request, MemoryGrant.UNLIMITED);
@@ -119,7 +112,7 @@ public final class HomeReads {
             return CompletableFuture.completedFuture(List.of());
         }
         List<TopicPartition> partitions = IntStream.range(0, topic.getAssignmentsCount())
-                .mapToObj(partition -> partition(topic, partition))
+                .mapToObj(partition -> MetadataImage.topicPartition(topic, partition))
                 .toList();
         return lookup(partitions, at, all -> true).handle((found, failure) -> {
             if (failure == null && found.size() == partitions.size()) {

@@ -1,5 +1,6 @@
 package io.holdfast.node.subject.service;
 
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.follow.HomeReads;
@@ -76,7 +77,7 @@ final class FollowedHome implements LogFollower.ResponseSource {
     }
 
     TopicPartition partition(int partition) {
-        return HomeReads.partition(topic, partition);
+        return MetadataImage.topicPartition(topic, partition);
     }
 
     /** The last values before the present offsets. */

@@ -1,8 +1,8 @@
 package io.holdfast.protocols.mqtt.session.delivery;
 
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.log.follow.HomeReads;
 import io.holdfast.node.log.follow.LogFollower;
 import io.holdfast.node.subject.service.HomeOrder;
 import io.holdfast.subject.SubjectFilter;
@@ -197,7 +197,7 @@ final class TopicCursor implements LogFollower.Source {
 
     @Override
     public CompletableFuture<Long> earliest(int partition) {
-        return logs.reads().earliest(HomeReads.partition(topic, partition));
+        return logs.reads().earliest(MetadataImage.topicPartition(topic, partition));
     }
 
     @Override

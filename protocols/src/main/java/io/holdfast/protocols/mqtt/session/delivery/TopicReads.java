@@ -61,13 +61,13 @@ final class TopicReads {
 
     static ReadRequest.Builder request(TopicRow topic, int partition, long offset) {
         return ReadRequest.newBuilder()
-                .setPartition(HomeReads.partition(topic, partition))
+                .setPartition(MetadataImage.topicPartition(topic, partition))
                 .setStart(Start.newBuilder().setOffset(offset));
     }
 
     /** See {@link PartitionEnds#readable}. */
     CompletableFuture<Void> readable(TopicRow topic, int partition, long offset) {
-        return partitionEnds.readable(HomeReads.partition(topic, partition), offset);
+        return partitionEnds.readable(MetadataImage.topicPartition(topic, partition), offset);
     }
 
     /** By partition, an offset after all records that were acknowledged before the call. None if the topic was deleted. */
@@ -95,7 +95,7 @@ final class TopicReads {
     /** The offset after the records that were appended up to a time. */
     CompletableFuture<Long> endAt(TopicRow topic, int partition, long timeMs) {
         Start after = Start.newBuilder().setTime(Headers.timestamp(timeMs + 1)).build();
-        return reads.offset(HomeReads.partition(topic, partition), after);
+        return reads.offset(MetadataImage.topicPartition(topic, partition), after);
     }
 
     /** See {@link HomeReads#follow}. */

@@ -2,8 +2,8 @@ package io.holdfast.protocols.mqtt.session.delivery;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.node.log.follow.HomeReads;
 import io.holdfast.node.log.follow.LogFollower;
 import io.holdfast.node.request.ConnectionMemory;
 import io.holdfast.v1.StoredRecord;
@@ -133,7 +133,7 @@ final class TopicTail implements LogFollower.Source {
 
     @Override
     public CompletableFuture<Long> earliest(int partition) {
-        return logs.reads().earliest(HomeReads.partition(topic, partition));
+        return logs.reads().earliest(MetadataImage.topicPartition(topic, partition));
     }
 
     @Override
