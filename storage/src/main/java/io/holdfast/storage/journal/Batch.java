@@ -114,11 +114,6 @@ final class Batch {
         begin(Kind.DELETE, group, 0);
     }
 
-    /** Adds a record of a kind that no version knows. */
-    void unknownRecord() {
-        bytes.put(Byte.MAX_VALUE);
-    }
-
     private ByteBuffer begin(Kind kind, UUID group, int bodyBytes) {
         reserve(17 + bodyBytes);
         return bytes.put((byte) kind.ordinal())

@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
 public final class Journal implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
     private static final int FINDINGS_LOGGED = 10;
+    /** A file without entries that earlier versions leave if they end during a rewrite. */
+    static final String OLD_GUARD = "0000000000-0000000000000000-0000000000000000.journal";
+
     /** Such batches make their file grow by themselves. To write zeros first would take longer than it saves. */
     private static final int LARGE_BATCH_BYTES = 128 << 10;
 
@@ -121,7 +124,6 @@ public final class Journal implements Closeable {
                 JournalRewrite.finish(folder, path);
             }
         }
-        DowngradeGuard.remove(folder);
         Map<JournalFile, FileTime> written = new HashMap<>();
         for (Path path : list()) {
             if (JournalFile.numberOf(path) > 0) {
@@ -169,7 +171,9 @@ public final class Journal implements Closeable {
 
     private void removeLeftovers(Map<JournalFile, FileTime> written) throws IOException {
         for (Path path : list()) {
-            if (path.toString().endsWith(SpareFiles.SUFFIX) || path.toString().endsWith(JournalRewrite.INCOMPLETE)) {
+            if (path.toString().endsWith(SpareFiles.SUFFIX)
+                    || path.toString().endsWith(JournalRewrite.INCOMPLETE)
+                    || path.endsWith(OLD_GUARD)) {
                 spares.delete(path);
             }
         }

@@ -90,13 +90,11 @@ final class JournalRewrite {
         long end = prepare(path, incomplete, work);
         if (end < 0) {
             Files.deleteIfExists(incomplete);
-            DowngradeGuard.remove(folder);
             isAbandoned = true;
             return;
         }
         isComplete = true;
         finish(folder, Files.move(incomplete, Path.of(path + COMPLETE)));
-        DowngradeGuard.remove(folder);
         JournalFile written = JournalFile.open(path, path);
         written.endsAt(end);
         result = written;
@@ -113,11 +111,7 @@ final class JournalRewrite {
             if (work.freeBytes() < bytes + reservedBytes) {
                 throw new IOException("the disk has no room for " + bytes + " further bytes");
             }
-            if (!copyTo(file, work)) {
-                return -1;
-            }
-            DowngradeGuard.place(folder);
-            return file.end();
+            return copyTo(file, work) ? file.end() : -1;
         } catch (IOException e) {
             LOG.warn("the journal keeps its old files, and tries again to replace them later: {}", e.getMessage());
             return -1;

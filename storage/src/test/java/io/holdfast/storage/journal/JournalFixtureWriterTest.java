@@ -43,7 +43,6 @@ class JournalFixtureWriterTest {
         }
         Path rewritten = JournalFixtureTest.files(folder).get(0);
         Files.move(rewritten, Path.of(rewritten + JournalRewrite.COMPLETE));
-        DowngradeGuard.place(folder);
 
         Path zip = Path.of("src/test/resources", "level-" + Integer.getInteger("holdfast.level"), "journal.zip");
         Files.createDirectories(zip.getParent());

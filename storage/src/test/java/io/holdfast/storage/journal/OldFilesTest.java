@@ -15,8 +15,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -276,10 +274,10 @@ class OldFilesTest {
                 Files.write(file, before.get(file));
             }
             Files.writeString(Path.of(rewritten + JournalRewrite.INCOMPLETE), "xxx");
-            DowngradeGuard.place(folder);
+            Files.writeString(folder.resolve(Journal.OLD_GUARD), "xxx");
             open();
 
-            assertThat(folder.resolve(DowngradeGuard.NAME)).doesNotExist();
+            assertThat(folder.resolve(Journal.OLD_GUARD)).doesNotExist();
             assertThat(filesWith("xxx")).containsExactly(rewritten);
             assertThat(read(A, 1)).startsWith("1x");
             assertThat(read(A, 9)).startsWith("9x");
@@ -287,25 +285,30 @@ class OldFilesTest {
     }
 
     @Test
-    void shouldMakeEarlierVersionsRefuseAnUnfinishedRewrite() throws IOException {
+    void shouldFinishAFailedRewriteAtTheNextStart() throws IOException {
         write(A, "needed");
-        Path guard = folder.resolve(DowngradeGuard.NAME);
         Path obstacle = JournalFile.newPath(folder, 1, 0).resolve("cannot be deleted");
         Files.createDirectories(obstacle);
 
         assertThatThrownBy(() -> pass(RETENTION_SECONDS)).isInstanceOf(IOException.class);
 
-        assertThat(guard).exists();
-        try (JournalFile first = JournalFile.open(guard, guard)) {
-            assertThatThrownBy(() -> new JournalRecovery(
-                                    folder, new TreeMap<>(Map.of(0L, first)), null, new LogReplay(journal, true))
-                            .run(OptionalLong.empty()))
-                    .hasMessageContaining("a newer version has written it");
-        }
         Files.delete(obstacle);
         restart();
         assertThat(read(A, 1)).isEqualTo("needed");
-        assertThat(guard).doesNotExist();
+    }
+
+    @Test
+    void shouldRefuseARecordOfAnUnknownKind() throws IOException {
+        Path path = JournalFile.newPath(Files.createDirectory(folder.resolve("newer")), 1, 0);
+        try (JournalFile file = JournalFile.open(path, path)) {
+            Batch batch = new Batch();
+            batch.delete(A);
+            batch.replaceChecksum(Batch.HEADER_BYTES, Integer.MAX_VALUE); // overwrites the kind of the record
+            file.append(batch, file.firstSequence());
+        }
+
+        assertThatThrownBy(() -> Journal.open(folder.resolve("newer"), new JournalSettings(1000, 0, 4, 1_000)))
+                .hasMessageContaining("a newer version has written it");
     }
 
     @Test
@@ -327,7 +330,6 @@ class OldFilesTest {
         pass(60);
 
         assertThat(filesWith(SECRET)).isEmpty();
-        assertThat(folder.resolve(DowngradeGuard.NAME)).doesNotExist();
         restart();
         assertThat(read(B, 1)).isEqualTo("needed");
         assertThat(read(B, 2)).isEqualTo("later");
