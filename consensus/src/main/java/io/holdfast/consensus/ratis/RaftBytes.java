@@ -1,6 +1,5 @@
 package io.holdfast.consensus.ratis;
 
-import com.google.protobuf.MessageLite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -12,10 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** Converts between Holdfast's Protobuf byte strings and those of the Protobuf copy inside Ratis, without copying the bytes. */
 public final class RaftBytes {
     private RaftBytes() {}
-
-    public static ByteString of(MessageLite message) {
-        return UnsafeByteOperations.unsafeWrap(message.toByteArray());
-    }
 
     public static ByteString of(ByteBuffer bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes);

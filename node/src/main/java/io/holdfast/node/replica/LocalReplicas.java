@@ -150,7 +150,7 @@ public final class LocalReplicas {
     /**
      * Adds the replicas that this node had before.
      *
-     * @return those that were open when the node stopped, and must be opened again. Those with a Raft log of their own come first, in
+     * @return those that were open when the node stopped, and must be opened again. Those on Ratis come first, in
      *     the reverse order of their last writes. The others have the same order on all nodes, so that a majority of each is open soon
      */
     List<PartitionReplica> restore() throws IOException {

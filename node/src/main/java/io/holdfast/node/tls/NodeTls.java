@@ -100,11 +100,6 @@ public final class NodeTls implements Closeable {
         return certificates.expiry();
     }
 
-    /** Whether ports also accept connections that are not encrypted. */
-    public boolean acceptsPlaintext() {
-        return acceptsPlaintext;
-    }
-
     /**
      * Sets the condition under which connections to other nodes are encrypted while the cluster changes to encryption. Before this call,
      * they are not encrypted during the change.
