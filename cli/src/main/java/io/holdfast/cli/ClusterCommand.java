@@ -28,7 +28,6 @@ import picocli.CommandLine.Option;
                 "Shows the state, the load and the events of the cluster, changes its engine, and completes upgrades.")
 final class ClusterCommand extends CommandGroup {
     private static final Duration EVENT_WAIT = Duration.ofSeconds(3);
-    private static final int ENGINE_MOVES_LEVEL = 2;
 
     @Command(
             description = {
@@ -106,7 +105,7 @@ final class ClusterCommand extends CommandGroup {
 
     /** The progress of a move to another engine; empty if there is none. */
     private static String move(ClusterAdmin admin, ClusterDescription cluster) {
-        if (cluster.featureLevel() < ENGINE_MOVES_LEVEL || cluster.metadataLeader() == 0) {
+        if (cluster.metadataLeader() == 0) {
             return "";
         }
         EngineStatus engine = admin.engine();

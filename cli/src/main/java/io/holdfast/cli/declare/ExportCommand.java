@@ -71,10 +71,8 @@ public final class ExportCommand implements Callable<Integer> {
         groups.forEach(group ->
                 deadLetters.add(client.deadLetters(group.topic(), group.name()).topicName()));
         ExchangeAdmin exchanges = client.exchanges();
-        boolean hasExchanges = exchanges.isAvailable();
-        List<DeclaredQueue> queues = hasExchanges ? exchanges.queues(ExchangeAdmin.ALL_NAMESPACES) : List.of();
-        ClusterFile file =
-                ClusterFile.of(hasExchanges ? Declarations.of(exchanges, queues).lasting() : Declarations.none());
+        List<DeclaredQueue> queues = exchanges.queues(ExchangeAdmin.ALL_NAMESPACES);
+        ClusterFile file = ClusterFile.of(Declarations.of(exchanges, queues).lasting());
         Set<String> declared = new HashSet<>();
         queues.forEach(queue -> declared.add(queue.topic() + "/" + queue.group()));
         List<QueueGroup> others = groups.stream()

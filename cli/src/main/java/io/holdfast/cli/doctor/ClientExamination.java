@@ -44,7 +44,7 @@ final class ClientExamination {
                                 + " finds it; if it hangs, close its connection"));
     }
 
-    /** @return whether the cluster lists its clients, which older versions do not */
+    /** @return whether the cluster has listed its clients */
     boolean run() {
         ConnectionPage stalled;
         try {

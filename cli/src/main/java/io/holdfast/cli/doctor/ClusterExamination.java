@@ -60,10 +60,14 @@ final class ClusterExamination {
         ask();
         HealthDescription health = health();
         Replication metadata = health.metadata();
-        boolean hasMetadata = metadata == null || metadata.isAvailable();
+        if (metadata == null) {
+            throw new IOException(
+                    "upgrade the nodes, or use the holdfast command of their version: they report no health");
+        }
+        boolean hasMetadata = metadata.isAvailable();
         boolean isAvailable = hasMetadata && health.unavailable() == 0;
         silentNodes(health, isAvailable);
-        new HealthExamination(findings, health).run(first.answered().now());
+        new HealthExamination(findings, health, metadata).run(first.answered().now());
         links();
         if (hasMetadata) {
             metadata(statuses);
@@ -74,9 +78,6 @@ final class ClusterExamination {
         views.forEach((node, view) -> disk(node, view.answered()));
         replicas();
         statuses.stream().filter(node -> views.containsKey(node.id())).forEach(this::stateTables);
-        if (metadata == null) {
-            copies();
-        }
         if (isAvailable) {
             contents(health);
         } else {
@@ -136,16 +137,13 @@ final class ClusterExamination {
         }
     }
 
-    /** Prefers the view of the metadata leader, which reaches a majority, and that of a version which reports details. */
+    /** Prefers the view of the metadata leader, which reaches a majority. */
     private HealthDescription health() {
         List<NodeDescription> asked = new ArrayList<>();
         views.forEach((id, view) -> asked.add(view.metadataLeader() == id ? 0 : asked.size(), nodes.get(id)));
         for (NodeDescription node : asked) {
             try {
-                HealthDescription health = client.cluster().health(node.address());
-                if (health.metadata() != null) {
-                    return health;
-                }
+                return client.cluster().health(node.address());
             } catch (HoldfastException e) {
                 silent.put(node.id(), "does not answer at " + node.address() + ": " + e.getMessage());
             }
@@ -296,32 +294,6 @@ final class ClusterExamination {
                     "start the nodes that are down; otherwise run holdfast cluster recover, which shows what may be lost and asks first, or restore a backup."
                             + " Until then these partitions cannot move");
         }
-    }
-
-    /** For nodes of an older version, which report no health. Replicas that move have a warning of their own. */
-    private void copies() {
-        Map<Integer, List<ReplicaDescription>> replicas = new LinkedHashMap<>();
-        views.forEach((node, view) -> replicas.put(node, view.replicas()));
-        List<String> behind = catchingUp(replicas);
-        if (!behind.isEmpty() && nodes.values().stream().allMatch(node -> node.arriving() + node.leaving() == 0)) {
-            findings.problem(
-                    behind.size() + " replicas are still copying their partitions: " + names(behind),
-                    "wait, and stop no other node: holdfast cluster status shows them as JOINING");
-        }
-    }
-
-    /** The joining replicas that lack records which another replica has. */
-    static List<String> catchingUp(Map<Integer, List<ReplicaDescription>> byNode) {
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        byNode.values().stream()
-                .flatMap(List::stream)
-                .forEach(replica -> ends.merge(replica.partition(), replica.highWatermark(), Math::max));
-        List<String> behind = new ArrayList<>();
-        byNode.forEach((node, replicas) -> replicas.stream()
-                .filter(replica -> replica.role() == ReplicaRole.JOINING
-                        && replica.highWatermark() < ends.getOrDefault(replica.partition(), 0L))
-                .forEach(replica -> behind.add(replica.partition() + " on node " + node)));
-        return behind;
     }
 
     private void topics(List<Topic> topics, HealthDescription health) {

@@ -4,7 +4,6 @@ import io.holdfast.cli.EngineText;
 import io.holdfast.client.ClusterAdmin;
 import io.holdfast.client.EngineFinding;
 import io.holdfast.client.EngineStatus;
-import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastException;
 
 /** Reports a move to another engine, and a load that has outgrown Ratis. The nodes decide both. */
@@ -19,9 +18,7 @@ final class EngineExamination {
         try {
             examine(admin.engine());
         } catch (HoldfastException e) {
-            if (e.reason() != ErrorReason.INVALID_REQUEST) { // as of nodes that cannot change their engine
-                findings.warning("the engine could not be examined: " + e.getMessage(), "run holdfast cluster engine");
-            }
+            findings.warning("the engine could not be examined: " + e.getMessage(), "run holdfast cluster engine");
         }
     }
 

@@ -29,29 +29,25 @@ final class HealthExamination {
 
     private final Findings findings;
     private final HealthDescription health;
+    private final Replication metadata;
     /** Whether the metadata have no majority, and get none by themselves. No replica is replaced then. */
     private final boolean isMetadataStuck;
 
-    HealthExamination(Findings findings, HealthDescription health) {
+    HealthExamination(Findings findings, HealthDescription health, Replication metadata) {
         this.findings = findings;
         this.health = health;
-        Replication metadata = health.metadata();
-        this.isMetadataStuck = metadata != null && isStuck(metadata);
+        this.metadata = metadata;
+        this.isMetadataStuck = isStuck(metadata);
     }
 
     /** @param now by the clock of the cluster */
     void run(Instant now) {
-        Replication metadata = health.metadata();
-        if (metadata == null) {
-            countsOfOlderVersion();
-            return;
-        }
         health.diskTroubles().forEach(this::disk);
         if (metadata.condition() != Condition.HEALTHY) {
             findings.problem(
                     "the metadata have " + (metadata.isAvailable() ? "too few working replicas" : "no majority")
                             + causes(List.of(metadata)),
-                    isMetadataStuck ? metadataRecovery(List.of(metadata)) : advice(List.of(metadata)));
+                    isMetadataStuck ? metadataRecovery() : advice(List.of(metadata)));
         }
         partitions(Condition.MAJORITY_LOST, "have lost their majority, and accept no records");
         partitions(Condition.MAJORITY_DOWN, "have no majority, and accept no records");
@@ -84,10 +80,10 @@ final class HealthExamination {
                                 + home.topic()));
     }
 
-    private String metadataRecovery(List<Replication> metadata) {
-        return nodes(metadata, State.DOWN, State.EMPTY).isEmpty()
+    private String metadataRecovery() {
+        return nodes(List.of(metadata), State.DOWN, State.EMPTY).isEmpty()
                 ? "the logs of these nodes name the damaged files: stop all nodes, and run holdfast node recover DATA_DIR on each (docs/operate/repair.md)"
-                : recovery(metadata);
+                : recovery(List.of(metadata));
     }
 
     private void disk(int node, String trouble) {
@@ -96,15 +92,6 @@ final class HealthExamination {
                 health.notReady().containsKey(node)
                         ? "check that disk, and stop no other node; the node takes its leaderships back when the disk works"
                         : "check that disk; the node keeps its leaderships unless most nodes have much faster disks");
-    }
-
-    private void countsOfOlderVersion() {
-        if (health.unavailable() > 0) {
-            findings.problem(health.unavailable() + " partitions accept no records", "start the missing nodes");
-        }
-        if (health.underReplicated() > 0) {
-            findings.problem(health.underReplicated() + " partitions have too few working replicas", START_NODES);
-        }
     }
 
     private void partitions(Condition condition, String what) {

@@ -2,7 +2,6 @@ package io.holdfast.cli.doctor;
 
 import io.holdfast.cli.ShellWords;
 import io.holdfast.cli.TimeSpans;
-import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.TransactionAdmin;
 import io.holdfast.client.TransactionStatus;
@@ -30,11 +29,9 @@ final class TransactionExamination {
         try {
             examine(admin.listActive());
         } catch (HoldfastException e) {
-            if (e.reason() != ErrorReason.INVALID_REQUEST) { // as of nodes that have no transactions
-                findings.warning(
-                        "the transactions could not be examined: " + e.getMessage(),
-                        "start the nodes that are down, and run holdfast transaction list");
-            }
+            findings.warning(
+                    "the transactions could not be examined: " + e.getMessage(),
+                    "start the nodes that are down, and run holdfast transaction list");
         }
     }
 

@@ -64,7 +64,8 @@ class HealthExaminationTest {
                                 List.of(),
                                 List.of(),
                                 troubles,
-                                List.of()))
+                                List.of()),
+                        HEALTHY)
                 .run(NOW);
 
         assertThat(findings.hasProblem()).isTrue();
@@ -87,7 +88,8 @@ class HealthExaminationTest {
                                 metadata,
                                 Map.of(new TopicPartition("orders", 0, 7), partition),
                                 Map.of(),
-                                List.of(draining)))
+                                List.of(draining)),
+                        metadata)
                 .run(NOW);
         return findings.all().toString();
     }

@@ -2,14 +2,9 @@ package io.holdfast.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Server;
-import io.grpc.netty.NettyServerBuilder;
 import io.holdfast.cli.doctor.Findings.Finding;
-import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.TransactionStatus;
 import io.holdfast.client.TransactionStatus.State;
-import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -34,21 +29,6 @@ class TransactionExaminationTest {
                         first -> assertThat(first).endsWith("holdfast transaction abort --number 7 -- '-it'\\''s'"),
                         second -> assertThat(second).endsWith("holdfast transaction describe stuck"));
         assertThat(findings.all().get(0).what()).contains("began 1m30s ago and is open");
-    }
-
-    @Test
-    void shouldSayNothingAboutNodesThatHaveNoTransactions() throws IOException {
-        Findings findings = new Findings();
-        Server older = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
-                .build()
-                .start();
-        try (HoldfastClient client = HoldfastClient.connect("127.0.0.1:" + older.getPort())) {
-            new TransactionExamination(findings, NOW).run(client.transactions());
-        } finally {
-            older.shutdownNow();
-        }
-
-        assertThat(findings.all()).isEmpty();
     }
 
     private static TransactionStatus active(String id, State state, int seconds) {
