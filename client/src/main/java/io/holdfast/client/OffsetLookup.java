@@ -8,7 +8,6 @@ import io.holdfast.v1.PartitionOffset;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Turns positions into offsets. Blocks. Thread-safe. */
@@ -33,15 +32,10 @@ final class OffsetLookup {
                 .toList();
     }
 
-    /** How many records before a position the logs have together. For older nodes, it counts the offsets that were not skipped. */
+    /** How many records before a position the logs have together. If a node sends no count, the offset is an upper bound. */
     long countBefore(List<TopicPartition> partitions, Position at) {
-        List<Long> starts = offsets(partitions, Position.earliest());
-        List<PartitionOffset> ends =
-                lookUp(request(partitions, at).setCountRecords(true).build());
-        return IntStream.range(0, ends.size())
-                .mapToLong(i -> ends.get(i).hasRecordsBefore()
-                        ? ends.get(i).getRecordsBefore()
-                        : Math.max(0, ends.get(i).getOffset() - ends.get(i).getSkippedBefore() - starts.get(i)))
+        return lookUp(request(partitions, at).setCountRecords(true).build()).stream()
+                .mapToLong(end -> end.hasRecordsBefore() ? end.getRecordsBefore() : end.getOffset())
                 .sum();
     }
 

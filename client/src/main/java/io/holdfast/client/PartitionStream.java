@@ -9,10 +9,6 @@ import io.holdfast.client.grpc.CommonMessages;
 import io.holdfast.client.grpc.GrpcErrors;
 import io.holdfast.client.grpc.RecordMessages;
 import io.holdfast.record.InvalidBatchException;
-import io.holdfast.record.LogRecord;
-import io.holdfast.subject.RecordSubjects;
-import io.holdfast.subject.Subject;
-import io.holdfast.subject.SubjectFilter;
 import io.holdfast.v1.Credit;
 import io.holdfast.v1.ReadFormat;
 import io.holdfast.v1.ReadRequest;
@@ -37,7 +33,6 @@ final class PartitionStream {
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
     private final ReaderSettings settings;
-    private final List<SubjectFilter> filters;
     private final TopicPartition partition;
     private final Connections connections;
     private final RoutingCache routes;
@@ -68,7 +63,6 @@ final class PartitionStream {
             ScheduledExecutorService timer,
             Sink sink) {
         this.settings = settings;
-        this.filters = settings.subjects().stream().map(SubjectFilter::parse).toList();
         this.partition = partition;
         this.untilOffset = untilOffset;
         this.connections = connections;
@@ -123,7 +117,10 @@ final class PartitionStream {
                 .setStart(CommonMessages.toProto(next))
                 .setConsistency(CommonMessages.toProto(settings.mode()))
                 .addAllSubjects(settings.subjects())
-                .setFormat(filters.isEmpty() ? ReadFormat.READ_FORMAT_BATCHES : ReadFormat.READ_FORMAT_RECORDS);
+                .setFormat(
+                        settings.subjects().isEmpty()
+                                ? ReadFormat.READ_FORMAT_BATCHES
+                                : ReadFormat.READ_FORMAT_RECORDS);
         if (untilOffset != Long.MAX_VALUE) {
             open.setUntilOffset(untilOffset);
         }
@@ -201,7 +198,7 @@ final class PartitionStream {
         }
         heardNanos = System.nanoTime();
         attempts = 0;
-        if (filters.isEmpty()) {
+        if (settings.subjects().isEmpty()) {
             takeBatches(response);
         } else {
             takeMatches(response);
@@ -211,21 +208,13 @@ final class PartitionStream {
     private void takeMatches(ReadResponse response) {
         List<ReceivedRecord> records = response.getRecordsList().stream()
                 .map(stored -> RecordMessages.fromProto(partition.topic(), partition.topicId(), stored))
-                .filter(this::matches)
                 .toList();
         if (response.getNextOffset() > position) {
             damaged.clear();
         }
         position = response.getNextOffset();
         next = Position.offset(position);
-        int sent = response.getRecordsCount();
-        sink.offer(ahead.addRecords(records, sent == 0 ? 0 : response.getSerializedSize(), sent, position));
-    }
-
-    /** A node of a version without subjects sends all records. */
-    private boolean matches(ReceivedRecord record) {
-        Subject subject = RecordSubjects.of(new LogRecord(0, null, null, record.headers()), record.topic());
-        return subject != null && filters.stream().anyMatch(filter -> filter.matches(subject));
+        sink.offer(ahead.addRecords(records, records.isEmpty() ? 0 : response.getSerializedSize(), position));
     }
 
     private void takeBatches(ReadResponse response) {

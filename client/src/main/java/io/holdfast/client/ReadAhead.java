@@ -68,9 +68,9 @@ final class ReadAhead {
     }
 
     /** Adds a response with plain records. */
-    Chunk addRecords(List<ReceivedRecord> records, long bytes, int recordsSent, long next) {
+    Chunk addRecords(List<ReceivedRecord> records, long bytes, long next) {
         sentBytes += bytes;
-        return Chunk.decoded(stream, next, new Chunk.Cost(bytes, recordsSent, 0), records);
+        return Chunk.decoded(stream, next, new Chunk.Cost(bytes, records.size(), 0), records);
     }
 
     /** The last chunk of a response has the credit of the whole response. */

@@ -249,7 +249,7 @@ public final class TopicAdmin {
         return lookup.offset(partition, at);
     }
 
-    /** The offset of the last committed record that a partition has; empty if it has none, or if the nodes are too old to say. */
+    /** The offset of the last committed record that a partition has; empty if it has none. */
     public OptionalLong lastOffset(TopicPartition partition) {
         return lookup.last(partition);
     }
