@@ -19,7 +19,7 @@ import java.util.Set;
  * Checks subscriptions that match all messages. {@code mqtt-publish} [name, v]: each value once, and the values of a name rise. {@code
  * mqtt-receive} null, ok [subscription, name, v, qos]. {@code mqtt-resume} null, ok [client, whether its session was present]. {@code
  * mqtt-retained} [name], ok [name, v]. {@code mqtt-end} null, ok [subscription, ...]: these have had time to get everything.
- * {@code mqtt-fencing} null, ok []: the feature level of the cluster lets it fence the earlier connections of a client.
+ * {@code mqtt-fencing} null, ok []: the cluster fences the earlier connections of a client. Histories of old versions lack it.
  *
  * <ul>
  *   <li>lost: acknowledged, and not received by a subscription at the end

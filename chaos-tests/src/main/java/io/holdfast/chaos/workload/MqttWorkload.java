@@ -31,7 +31,6 @@ import java.util.function.BooleanSupplier;
  */
 public final class MqttWorkload extends Workload {
     private static final int PARTITIONS = 3;
-    private static final int FENCING_LEVEL = 4;
     private static final List<String> RETAINED = List.of("mqtt/home/1", "mqtt/free/2");
     private static final long PAUSE_MS = 300;
     private static final int WILL_MS_MAX = 2_000;
@@ -66,9 +65,7 @@ public final class MqttWorkload extends Workload {
     @Override
     public void prepare() {
         createTopic(topic(), TopicConfig.builder().partitions(PARTITIONS).subjects(List.of("mqtt.home.>")));
-        if (client().cluster().describe().featureLevel() >= FENCING_LEVEL) {
-            history().observe("mqtt-fencing", List.of());
-        }
+        history().observe("mqtt-fencing", List.of());
         boolean isReady =
                 repeat(subscribers, PATIENCE, () -> subscribers.stream().allMatch(MqttSubscriber::isSubscribed));
         if (!isReady) {

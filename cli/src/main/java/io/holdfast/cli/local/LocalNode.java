@@ -103,10 +103,6 @@ public final class LocalNode {
         return Files.exists(file) ? Files.readString(file, UTF_8) : "";
     }
 
-    public int raftPort() {
-        return ports.raft();
-    }
-
     /** Where browsers find the console, and HTTP clients the API. */
     public String httpUrl() {
         return (security.encryptsHttp() ? "https://" : "http://") + ports.host() + ":" + ports.http();
