@@ -15,6 +15,7 @@
   <logger name="org.apache.ratis.server.leader" level="${holdfast.log.raft:-ERROR}"/>
   <!-- Its only warning says that the chosen successor did not answer, as when both nodes stop. The transfer then fails, and reports that. -->
   <logger name="org.apache.ratis.server.impl.TransferLeadership" level="${holdfast.log.raft:-ERROR}"/>
+  <logger name="io.holdfast.storage.log.Pause" level="${holdfast.log.pauses:-INFO}"/>
   <logger name="io.grpc.netty" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
   <!-- The clients of holdfast chaos report each attempt to reach a node that is down. -->

@@ -9,6 +9,8 @@ import io.holdfast.node.connection.ConnectionRegistry;
 import io.holdfast.node.metadata.ClusterHealth;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.GroupHealth;
+import io.holdfast.storage.log.Pause;
+import java.util.Locale;
 
 /** Registers the metrics that are measured when they are read. */
 final class NodeGauges {
@@ -53,6 +55,10 @@ final class NodeGauges {
                 "holdfast.disk.sick", (Gauge<Integer>) () -> state.disks().isSick(state.nodeId()) ? 1 : 0);
         registry.register("holdfast.disk.full", (Gauge<Integer>) () -> disk.isNearlyFull() ? 1 : 0);
         registry.register("holdfast.connections", (Gauge<Integer>) clients::count);
+        for (Pause pause : Pause.values()) {
+            registry.register("holdfast.pause." + pause.name().toLowerCase(Locale.ROOT) + ".millis", (Gauge<Long>)
+                    pause::longestMs);
+        }
         registerHealth(registry, state.health(), state.nodeId());
     }
 

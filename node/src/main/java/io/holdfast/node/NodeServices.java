@@ -16,6 +16,7 @@ import io.holdfast.node.deletion.RelayDrains;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayOperations;
 import io.holdfast.node.gateway.RunningGateways;
+import io.holdfast.node.health.ProcessPauses;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.log.SubjectIndexer;
 import io.holdfast.node.message.DeadLetterRoute;
@@ -70,6 +71,7 @@ final class NodeServices {
         security.protect(base.server);
         GatewayOperations operations = new GatewayOperations(security.guard());
         NodeMetrics metrics = new NodeMetrics(base.registry);
+        steps.started("pauses", new ProcessPauses());
         NodeGauges.register(base.registry, state, groups.partitions, base.disk, base.server.registry());
         NodeContext node = new NodeContext(
                 config,

@@ -10,6 +10,7 @@ import io.holdfast.consensus.engine.member.Timing;
 import io.holdfast.consensus.engine.member.Written;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.storage.journal.Journal;
+import io.holdfast.storage.log.Pause;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -350,13 +351,16 @@ final class GroupLoop implements Closeable {
     private void turn() throws IOException {
         if (nowMs >= upkeepAtMs && journal.unflushedBytes() == 0) { // it may flush, and nobody must wait for that
             upkeepAtMs = nowMs + 1_000;
+            long began = System.nanoTime();
             upkeep.run();
             memory.countIndex();
+            Pause.LOOP.since(began);
         }
         memory.countEntries(applyQueue);
         boolean isBusy = !touched.isEmpty() || !afterFlush.isEmpty();
         links.sockets().poll(isBusy ? 0 : tickAtMs - System.nanoTime() / 1_000_000, tasks::isEmpty);
-        nowMs = System.nanoTime() / 1_000_000;
+        long began = System.nanoTime();
+        nowMs = began / 1_000_000;
         if (nowMs >= tickAtMs) { // before the tasks, which can include the ticks of groups
             excludePause();
         }
@@ -366,6 +370,7 @@ final class GroupLoop implements Closeable {
             tick();
         }
         finishTurn();
+        Pause.LOOP.since(began);
     }
 
     /** The time in which this loop could not read is no silence of other nodes. */

@@ -2,6 +2,7 @@ package io.holdfast.consensus.ratis;
 
 import io.holdfast.consensus.InlineApplier;
 import io.holdfast.consensus.WakeUps;
+import io.holdfast.storage.log.Pause;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -19,12 +20,14 @@ public final class LoopTurn {
     /** The caller holds no lock, and is in no other turn. */
     public static void run(Runnable work) {
         LoopTurn turn = OF_THREAD.get();
+        long began = System.nanoTime();
         turn.isWorking = true;
         try {
             WakeUps.together(work);
         } finally {
             turn.isWorking = false;
             turn.applier.finishTurn();
+            Pause.LOOP.since(began);
         }
     }
 

@@ -3,6 +3,7 @@ package io.holdfast.storage.journal;
 import io.holdfast.storage.log.Checksums;
 import io.holdfast.storage.log.DurableDirectory;
 import io.holdfast.storage.log.FlushedMark;
+import io.holdfast.storage.log.Pause;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -280,12 +281,14 @@ public final class Journal implements Closeable {
         if (batch.isEmpty()) {
             return;
         }
+        long began = System.nanoTime();
         try {
             files.lastEntry().getValue().append(batch, sequence);
         } catch (IOException e) {
             failure = e;
             throw e;
         }
+        Pause.FLUSH.since(began);
         flushes++;
         sequence++;
     }

@@ -9,6 +9,7 @@ import io.holdfast.consensus.WakeUps;
 import io.holdfast.consensus.ratis.LoopTurn;
 import io.holdfast.storage.journal.Journal;
 import io.holdfast.storage.journal.JournalHealth;
+import io.holdfast.storage.log.Pause;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -134,7 +135,9 @@ final class JournalWriter implements JournalHealth.Owner, Closeable {
             while (stoppedBy == null) {
                 if (queue.isEmpty()) {
                     LockSupport.parkNanos(upkeepNanos - System.nanoTime());
-                } else {
+                }
+                long began = System.nanoTime();
+                if (!queue.isEmpty()) {
                     writeBatch(batch);
                 }
                 if (System.nanoTime() - upkeepNanos >= 0) {
@@ -143,6 +146,7 @@ final class JournalWriter implements JournalHealth.Owner, Closeable {
                     }
                     upkeepNanos = System.nanoTime() + UPKEEP_NANOS;
                 }
+                Pause.LOOP.since(began);
             }
         } catch (IOException | RuntimeException | Error e) {
             stoppedBy = e;
