@@ -11,6 +11,7 @@ import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.storage.log.CheckpointFiles;
 import io.holdfast.storage.log.Checksums;
 import io.holdfast.storage.log.DamagedLogException;
+import io.holdfast.storage.log.LargeFiles;
 import io.holdfast.storage.log.LogIdentity;
 import io.holdfast.storage.log.SegmentFiles;
 import java.io.Closeable;
@@ -110,6 +111,9 @@ final class CheckpointCopy implements Closeable {
         ByteBuffer bytes = data.asReadOnlyByteBuffer();
         while (bytes.hasRemaining()) {
             to.write(bytes);
+        }
+        if (LargeFiles.isFlushDue(chunk.getPosition(), to.position())) {
+            to.force(false);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.holdfast.storage.journal;
 
 import io.holdfast.storage.log.DiskCalls;
+import io.holdfast.storage.log.LargeFiles;
 import io.holdfast.storage.log.PatientWrite;
 import io.holdfast.storage.log.ReadErrors;
 import java.io.Closeable;
@@ -176,7 +177,7 @@ final class JournalFile implements Closeable {
     /** Removes what follows the last batch, such as the entries of an earlier use. Any thread, when the file is not continued. */
     void cut() throws IOException {
         if (!isDamaged) { // a disk may read it at the next start
-            channel.truncate(end);
+            LargeFiles.truncate(channel, end);
         }
     }
 

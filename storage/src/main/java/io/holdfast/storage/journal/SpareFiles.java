@@ -1,6 +1,7 @@
 package io.holdfast.storage.journal;
 
 import io.holdfast.storage.log.DurableDirectory;
+import io.holdfast.storage.log.LargeFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -68,7 +69,7 @@ final class SpareFiles {
             if (isKept) {
                 Files.move(file.path(), kept);
             } else {
-                Files.deleteIfExists(file.path());
+                LargeFiles.delete(file.path());
             }
             // If a power failure restored this file but not the next one, the journal would have a gap.
             DurableDirectory.force(folder);
@@ -90,7 +91,7 @@ final class SpareFiles {
 
     void delete(Path path) {
         work.add(() -> {
-            Files.deleteIfExists(path);
+            LargeFiles.delete(path);
             DurableDirectory.force(folder);
         });
     }

@@ -65,7 +65,11 @@ public final class DurableDirectory {
         Files.walkFileTree(tree, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.deleteIfExists(file);
+                if (SegmentFiles.isData(file.toString())) {
+                    LargeFiles.delete(file);
+                } else {
+                    Files.deleteIfExists(file);
+                }
                 return FileVisitResult.CONTINUE;
             }
 

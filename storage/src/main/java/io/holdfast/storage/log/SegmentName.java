@@ -34,7 +34,7 @@ record SegmentName(long id, int generation) {
     void deleteFiles(Path directory) throws IOException {
         Files.deleteIfExists(in(directory, Segment.REMOVED_SUFFIX));
         Files.deleteIfExists(in(directory, Segment.INDEX_SUFFIX));
-        Files.deleteIfExists(in(directory, Segment.DATA_SUFFIX));
+        LargeFiles.delete(in(directory, Segment.DATA_SUFFIX));
     }
 
     @Override

@@ -183,7 +183,11 @@ public final class SegmentRewrite {
                 }
                 LogSlice slice =
                         BatchReads.read(source, at, Long.MAX_VALUE, READ_BYTES, removed.get(i), ReadMemory.FRESH);
+                long sizeBefore = fresh.size();
                 copy(slice, fresh);
+                if (LargeFiles.isFlushDue(sizeBefore, fresh.size())) {
+                    fresh.force();
+                }
                 at = slice.nextOffset();
             }
         }

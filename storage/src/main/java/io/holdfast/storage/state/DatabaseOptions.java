@@ -23,6 +23,7 @@ final class DatabaseOptions implements AutoCloseable {
     private static final long LARGE_WRITE_BUFFER_BYTES = 16L << 20;
 
     private static final long TOTAL_WAL_BYTES = 64L << 20;
+    private static final long BYTES_PER_SYNC = 1L << 20;
     private static final long CACHE_BYTES = 32L << 20;
     private static final double BLOOM_BITS_PER_KEY = 10;
 
@@ -37,6 +38,7 @@ final class DatabaseOptions implements AutoCloseable {
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
             .setKeepLogFileNum(2)
             .setMaxBackgroundJobs(2)
+            .setBytesPerSync(BYTES_PER_SYNC) // one large flush would delay those of the journal
             .setMaxOpenFiles(64)
             .setMaxTotalWalSize(TOTAL_WAL_BYTES);
     private final LRUCache cache = new LRUCache(CACHE_BYTES);
