@@ -21,7 +21,9 @@
 # for WARM_SECONDS (30) to warm it up. AGES and WORKLOADS may be empty. A load is measured for SECONDS_EACH (10) in each of ROUNDS (3).
 #
 # Each round of a workload has a new topic. The load begins when each partition has acknowledged one record, and the time until then is
-# reported apart. Other variables: OUT (a folder), BENCH_WORK (folder for all data), NODE_JAVA_OPTIONS (for Holdfast's nodes).
+# reported apart. With STEADY_SECONDS, all clusters finally get rate16 at the same time, and the script prints each pause.
+#
+# Other variables: OUT (a folder), BENCH_WORK (folder for all data), NODE_JAVA_OPTIONS (for Holdfast's nodes).
 . "$(dirname "$0")/lib.sh"
 systems=${SYSTEMS:-ratis shared kafka flushing}
 clients=${CLIENTS:-kafka holdfast}
@@ -57,6 +59,10 @@ done
   workloads="$workloads" rounds="$rounds" seconds="$seconds" warm="$warm" first="$first" ages="$ages" results="$results" \
   2> "$work/compare.log" ||
   { tail -n 30 "$work/compare.log" >&2; exit 1; }
+if [ "${STEADY_SECONDS:-0}" != 0 ]; then
+  "$java" -Xmx1g -XX:+UseG1GC -cp "$classpath" io.holdfast.bench.peer.SteadyLoad "$@" systems="${started# }" warm="$warm" \
+    seconds="$STEADY_SECONDS" 2> "$work/compare.log" || { tail -n 30 "$work/compare.log" >&2; exit 1; }
+fi
 "$java" -cp "$classpath" io.holdfast.bench.peer.ComparisonTable "$results" "$out" \
   "SYSTEMS=\"$systems\" CLIENTS=\"$clients\" WORKLOADS=\"$workloads\" ROUNDS=$rounds SECONDS_EACH=$seconds FIRST_SECONDS=$first AGES=\"$ages\" WARM_SECONDS=$warm bench/compare.sh"
 say "wrote compare.md and compare.svg to $out"

@@ -11,8 +11,8 @@
 # One producer sends messages of 1,000 bytes to a topic without partitions. One consumer of a Shared subscription acknowledges each.
 # The script fails unless all arrive. Latency is measured at 1,000 messages per second, with the client's default batching.
 #
-# Variables: WARM_SECONDS (120) of the first load on each system, LATER_WARM_SECONDS (20) of each other load, SECONDS_EACH (5),
-# ROUNDS (3), BENCH_WORK.
+# Variables: LOADS (single batches steady), WARM_SECONDS (120) of the first load on each system, LATER_WARM_SECONDS (20) of each other
+# load, SECONDS_EACH (5), ROUNDS (3), BENCH_WORK.
 # shellcheck source=lib.sh
 . "$(dirname "$0")/lib.sh"
 libraries=$root/chaos-tests/compat/pulsar
@@ -77,5 +77,5 @@ all_pids=$pulsar_pid clusters=pulsar@127.0.0.1:6650 nodes=1
 start_engines 6650
 say "sending"
 "$java" -Xmx1g -XX:+UseParallelGC --add-opens=java.base/java.util.zip=ALL-UNNAMED -cp "$BENCH_CLASSPATH" io.holdfast.bench.peer.PulsarLoad \
-  clusters="$clusters" pids="$all_pids" warm="${WARM_SECONDS:-120}" later-warm="${LATER_WARM_SECONDS:-20}" \
+  clusters="$clusters" pids="$all_pids" loads="${LOADS:-single batches steady}" warm="${WARM_SECONDS:-120}" later-warm="${LATER_WARM_SECONDS:-20}" \
   seconds="${SECONDS_EACH:-5}" rounds="${ROUNDS:-3}"

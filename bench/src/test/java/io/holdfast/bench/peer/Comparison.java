@@ -53,6 +53,17 @@ final class Comparison {
                     .put("compilerPercent", compilerPercent)
                     .toPrettyString();
         }
+
+        void addFigures(String name, String system, boolean isWarmUp) throws IOException {
+            Figures.add(isWarmUp ? name + Figures.COLD : name, system, load.megabytesPerSecond());
+            if (!isWarmUp) {
+                Figures.add(name + Figures.COMPILERS, system, compilerPercent);
+                Figures.add(name + " activation", system, activationSeconds);
+                if (load.acknowledgement() != null) {
+                    Figures.add(name + " p50", system, load.acknowledgement().p50Ms());
+                }
+            }
+        }
     }
 
     /**
@@ -124,6 +135,9 @@ final class Comparison {
                 awaitIdle();
                 Measurement result = measure(cell, time);
                 print(round + " " + cell.name(), result);
+                if (cell.isKafkaClient() && cell.age() == 0) {
+                    result.addFigures(cell.workload().id(), cell.system(), round == 0);
+                }
                 if (round > 0) {
                     Files.writeString(
                             Path.of(given.get("results"), cell.name() + "-" + round + ".json"), result.toJson());

@@ -21,8 +21,9 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.SubscriptionType;
 
-/** The loads of bench/pulsar.sh. Arguments are KEY=VALUE: clusters, later-warm, and those of {@link Rounds}, with one pid for each cluster. */
+/** The loads of bench/pulsar.sh. Arguments are KEY=VALUE: clusters, loads, later-warm, and those of {@link Rounds}, with one pid for each cluster. */
 final class PulsarLoad {
+    static final String BATCHED = "with batches";
     private static final String TOPIC = "bench";
     private static final int MESSAGE_BYTES = 1000;
     private static final int IN_FLIGHT_MAX = 5000;
@@ -91,16 +92,20 @@ final class PulsarLoad {
         Map<String, PulsarLoad> systems = new Rounds(given).connect(given.get("clusters"), PulsarLoad::new);
         List<String> names = List.copyOf(systems.keySet());
         printMemory("before the loads", names, given.get("pids"));
-        new Rounds(given)
-                .compare(
-                        "without batches",
-                        names,
-                        (name, time) -> systems.get(name).atFullSpeed(false, time));
-        given.put("warm", given.get("later-warm"));
-        new Rounds(given)
-                .compare(
-                        "with batches", names, (name, time) -> systems.get(name).atFullSpeed(true, time));
-        compareLatency(systems, given);
+        for (String load : given.get("loads").split(" ", -1)) {
+            boolean isBatched = load.equals("batches");
+            switch (load) {
+                case "single", "batches" ->
+                    new Rounds(given)
+                            .compare(
+                                    isBatched ? BATCHED : "without batches",
+                                    names,
+                                    (name, time) -> systems.get(name).atFullSpeed(isBatched, time));
+                case "steady" -> compareLatency(systems, given);
+                default -> throw new IllegalArgumentException("there is no load " + load);
+            }
+            given.put("warm", given.get("later-warm"));
+        }
         printMemory("after the loads", names, given.get("pids"));
         System.exit(0);
     }

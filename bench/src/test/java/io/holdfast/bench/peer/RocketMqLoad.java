@@ -53,7 +53,7 @@ final class RocketMqLoad {
             int batch = Integer.parseInt(load.split("x", 2)[1]);
             new Rounds(given)
                     .compare(
-                            "threads: " + threads + ", messages per send: " + batch,
+                            title(threads, batch),
                             List.copyOf(systems.keySet()),
                             (system, time) -> systems.get(system).run(threads, batch, time));
             given.put("warm", given.get("later-warm"));
@@ -62,6 +62,10 @@ final class RocketMqLoad {
             system.getValue().checkStored(system.getKey());
         }
         System.exit(0);
+    }
+
+    static String title(int threads, int batch) {
+        return "threads: " + threads + ", messages per send: " + batch;
     }
 
     private Sample run(int threads, int batch, Duration time) throws Exception {

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.DoubleSummaryStatistics;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -33,9 +32,12 @@ final class Rounds {
         T connect(String addresses, Rounds rounds) throws Exception;
     }
 
-    interface Load {
-        Sample run(String variant, Duration time) throws Exception;
+    interface Load<T> {
+        T run(String variant, Duration time) throws Exception;
     }
+
+    /** The results of one variant: that of its warm-up, and one for each round. */
+    record Turns<T>(T cold, List<T> measured) {}
 
     Rounds(Map<String, String> given) {
         servers = new ServerTime(given.get("pids"));
@@ -91,27 +93,45 @@ final class Rounds {
         }
     }
 
-    /** The ratios refer to the first variant. The cold figures are those of the warm-up. */
-    void compare(String title, List<String> variants, Load load) throws Exception {
-        Map<String, List<Sample>> samples = new LinkedHashMap<>();
-        Map<String, Sample> cold = new HashMap<>();
+    /** Warms each variant up. The variants then take turns, and each round begins with another one. */
+    <T> Map<String, Turns<T>> inTurns(List<String> variants, Load<T> load) throws Exception {
+        Map<String, Turns<T>> results = new LinkedHashMap<>();
         for (String variant : variants) {
-            cold.put(variant, load.run(variant, warm));
-            samples.put(variant, new ArrayList<>());
+            results.put(variant, new Turns<>(load.run(variant, warm), new ArrayList<>()));
         }
         List<String> order = new ArrayList<>(variants);
         for (int round = 0; round < rounds; round++) {
             for (String variant : order) {
-                samples.get(variant).add(load.run(variant, each));
+                results.get(variant).measured().add(load.run(variant, each));
             }
             Collections.rotate(order, 1);
         }
+        return results;
+    }
+
+    /** The ratios refer to the first variant. The cold figures are those of the warm-up. */
+    void compare(String title, List<String> variants, Load<Sample> load) throws Exception {
+        Map<String, Turns<Sample>> samples = inTurns(variants, load);
         System.out.println("| " + title
                 + " | messages/s | range | ratio | servers' CPU us per message | client's CPU us per message |"
                 + " compilers, % | cold: messages/s | compilers, % |");
         System.out.println("|" + "---|".repeat(9));
-        double base = median(samples.get(variants.get(0)), Sample::perSecond);
-        samples.forEach((variant, runs) -> row(variant, runs, cold.get(variant), base));
+        double base = median(samples.get(variants.get(0)).measured(), Sample::perSecond);
+        for (var variant : samples.entrySet()) {
+            row(
+                    variant.getKey(),
+                    variant.getValue().measured(),
+                    variant.getValue().cold(),
+                    base);
+            Figures.add(
+                    title + Figures.COLD,
+                    variant.getKey(),
+                    variant.getValue().cold().perSecond());
+            for (Sample sample : variant.getValue().measured()) {
+                Figures.add(title, variant.getKey(), sample.perSecond());
+                Figures.add(title + Figures.COMPILERS, variant.getKey(), sample.compilerPercent());
+            }
+        }
         System.out.println();
     }
 
