@@ -7,6 +7,7 @@ import io.holdfast.bench.ProduceLoad;
 import io.holdfast.bench.Target;
 import java.time.Duration;
 import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -40,7 +41,12 @@ final class SteadyLoad {
         DoubleSupplier compilerPercent = new ServerTime(given.get(system + ".pids")).compilerPercent();
         LoadResult result = new ProduceLoad(shape(given.get("seconds"))).run(target, costs, second -> {
             if (second.maxMs() >= PAUSE_MS) {
-                System.out.printf(Locale.ROOT, "%tT %s: a pause of %.0f ms%n", LocalTime.now(), system, second.maxMs());
+                System.out.printf(
+                        Locale.ROOT,
+                        "%tT %s: a pause of %.0f ms%n",
+                        LocalTime.now(ZoneId.systemDefault()),
+                        system,
+                        second.maxMs());
             }
         });
         System.out.println(system + ": " + String.join("; ", result.summary()));

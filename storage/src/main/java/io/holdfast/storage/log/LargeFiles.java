@@ -11,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -68,7 +69,8 @@ public final class LargeFiles {
         boolean isHandedOver = false;
         try {
             Files.delete(file);
-            DurableDirectory.force(file.toAbsolutePath().getParent()); // a power failure must not restore half a file
+            // A power failure must not restore half a file.
+            DurableDirectory.force(Objects.requireNonNull(file.toAbsolutePath().getParent()));
             thread.execute(() -> free(file, key, channel));
             isHandedOver = true;
         } catch (RejectedExecutionException e) {
