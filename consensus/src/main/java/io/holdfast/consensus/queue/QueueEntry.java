@@ -12,6 +12,7 @@ import io.holdfast.internal.v1.QueueCommand;
 import io.holdfast.internal.v1.QueueOperation;
 import io.holdfast.internal.v1.QueueResult;
 import io.holdfast.internal.v1.RunPhase;
+import io.holdfast.v1.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -35,7 +36,7 @@ final class QueueEntry {
     private final List<Proposed> proposed = new ArrayList<>();
     private final Map<Long, @Nullable RecordSelector> choices = new HashMap<>();
     private final Map<Long, KeyRuns> runs = new HashMap<>();
-    /** Requests that must be decided after this entry, because it starts or resets their group, moves its cursor or returns records; by group. */
+    /** Requests that must be decided after this entry, because it starts or resets their group, moves its cursor, returns records or makes room; by group. */
     private final Map<Long, List<Acquire>> postponed = new HashMap<>();
 
     /** How many records the entry leases from those that exist, by group. */
@@ -48,6 +49,8 @@ final class QueueEntry {
     private final List<CompletableFuture<Void>> revocations = new ArrayList<>();
     /** Groups in which the entry releases records that no consumer has seen. Later records must not overtake them. */
     private final Set<Long> returning = new HashSet<>();
+    /** Groups in which the entry accepts records, and so makes room for further leases. */
+    private final Set<Long> accepting = new HashSet<>();
     /** Requests for which there are no records now. */
     private final List<Acquire> unserved = new ArrayList<>();
 
@@ -192,6 +195,9 @@ final class QueueEntry {
                 reordered.add(operation.getGroupId());
             }
             propose(operation, change);
+            if (operation.getSettle().getOutcome() == Outcome.OUTCOME_ACCEPT) {
+                accepting.add(operation.getGroupId());
+            }
             if (operation.getSettle().getUnseen()) {
                 returning.add(operation.getGroupId());
             } else if (operation.hasSeek()) {
@@ -314,7 +320,7 @@ final class QueueEntry {
             Refusal unfinished = choice.unfinishedSearch();
             if (choice.isOccupied(acquire.member())) {
                 acquire.result().complete(List.of());
-            } else if (choice.isWorthAnotherLook()) {
+            } else if (choice.isWorthAnotherLook() || getsRoom(acquire, choice)) {
                 postponed.put(acquire.groupId(), new ArrayList<>(List.of(acquire)));
             } else if (unfinished != null) {
                 // The entry keeps the partition from hibernating, which would end the search.
@@ -344,6 +350,11 @@ final class QueueEntry {
                         .build(),
                 new Proposed(
                         result -> answer.complete(leased(chosen, leaseMs, result)), answer::completeExceptionally));
+    }
+
+    /** A request for kept leases is decided last in each entry, so accepts could postpone it for ever. */
+    private boolean getsRoom(Acquire acquire, RecordSelector choice) {
+        return !isKept(acquire) && accepting.contains(acquire.groupId()) && choice.lacksRoom(acquire.member());
     }
 
     private void open(Acquire acquire, QueuePolicy policy) {

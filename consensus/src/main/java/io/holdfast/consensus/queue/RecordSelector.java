@@ -130,8 +130,7 @@ final class RecordSelector {
      */
     List<Chosen> take(String member, AcquireTerms terms, @Nullable Candidates own, LongPredicate hasMemory) {
         Candidates candidates = own == null ? ofAll : own;
-        long room =
-                Math.min(policy.inFlightMax() - leased, policy.memberInFlightMax() - leasedBy.getOrDefault(member, 0L));
+        long room = room(member);
         long allowed = Math.min(terms.recordsMax(), room);
         long bytesMax = terms.bytesMax();
         List<Chosen> chosen = new ArrayList<>();
@@ -193,6 +192,15 @@ final class RecordSelector {
             leasedBy.merge(member, (long) chosen.size(), Long::sum);
         }
         return chosen;
+    }
+
+    private long room(String member) {
+        return Math.min(policy.inFlightMax() - leased, policy.memberInFlightMax() - leasedBy.getOrDefault(member, 0L));
+    }
+
+    /** Whether a member can get no new record until others are settled. */
+    boolean lacksRoom(String member) {
+        return Math.min(room(member), firstRoom) <= 0;
     }
 
     /** About how many more records the members can get together. */

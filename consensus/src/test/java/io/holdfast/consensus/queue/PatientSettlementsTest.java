@@ -6,6 +6,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.QueueOrder;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -97,6 +98,18 @@ class PatientSettlementsTest {
         assertThat(heldBack).isNotDone();
         queues.acquire(1).join();
         assertThat(heldBack).as("it shares the next entry").isDone();
+    }
+
+    @Test
+    void shouldGiveAnAcquireTheRoomThatAnAcceptInItsEntryMakes() {
+        queues.inFlightMax = 100;
+        partition.append(Collections.nCopies(102, "").toArray(String[]::new));
+        List<LeasedRecord> leased = queues.acquire(100).join();
+        partition.entries.appendsOften = true;
+        assertThat(queues.settle(Outcome.OUTCOME_ACCEPT, leased.get(0))).isNotDone();
+
+        assertThat(queues.acquire(2).join()).extracting(LeasedRecord::offset).containsExactly(100L);
+        assertThat(queues.acquire(2).join()).as("no room is left").isEmpty();
     }
 
     @Test
