@@ -19,6 +19,7 @@ import io.holdfast.internal.v1.QueueSeek;
 import io.holdfast.internal.v1.RedriveState;
 import io.holdfast.internal.v1.SeekPartitionRequest;
 import io.holdfast.internal.v1.SettlePartitionRequest;
+import io.holdfast.internal.v1.SettlePartitionResponse;
 import io.holdfast.node.log.AppendValidator;
 import io.holdfast.node.log.ClosingPartitions;
 import io.holdfast.node.metadata.ClusterState;
@@ -88,7 +89,7 @@ public final class LocalQueues {
     }
 
     /** Settles records. Completes with one result per settlement, in order. */
-    public CompletableFuture<List<SettleResult>> settle(RequestContext context, SettlePartitionRequest request) {
+    public CompletableFuture<SettlePartitionResponse> settle(RequestContext context, SettlePartitionRequest request) {
         GroupRow group = group(request.getGroupId());
         idle.used(group);
         long started = System.nanoTime();
@@ -104,7 +105,9 @@ public final class LocalQueues {
                                     .orElse(SettleResult.getDefaultInstance()))
                             .toList();
                     metrics.settled(request.getSettlementsList(), results, System.nanoTime() - started);
-                    return results;
+                    return SettlePartitionResponse.newBuilder()
+                            .addAllResults(results)
+                            .build();
                 });
     }
 

@@ -26,8 +26,6 @@ import io.holdfast.internal.v1.RedrivePartitionRequest;
 import io.holdfast.internal.v1.RedrivePartitionResponse;
 import io.holdfast.internal.v1.SeekPartitionRequest;
 import io.holdfast.internal.v1.SeekPartitionResponse;
-import io.holdfast.internal.v1.SettlePartitionRequest;
-import io.holdfast.internal.v1.SettlePartitionResponse;
 import io.holdfast.node.log.AppendValidator;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.RequestContext;
@@ -60,7 +58,7 @@ final class QueueNodeOperations {
         return ApiService.of(QueueNodeServiceGrpc.getServiceDescriptor())
                 .unary(QueueNodeServiceGrpc.getAcquireMethod(), this::acquire)
                 .unary(QueueNodeServiceGrpc.getAwaitMethod(), this::await)
-                .unary(QueueNodeServiceGrpc.getSettlePartitionMethod(), this::settlePartition)
+                .unary(QueueNodeServiceGrpc.getSettlePartitionMethod(), queues::settle)
                 .unary(
                         QueueNodeServiceGrpc.getNoticeSettlementsMethod(),
                         (context, notice) -> CompletableFuture.completedFuture(windows.receive(notice)))
@@ -88,14 +86,6 @@ final class QueueNodeOperations {
         CompletableFuture<AwaitResponse> answer = leases.await(request);
         context.cancelled().thenRun(() -> answer.complete(AwaitResponse.getDefaultInstance()));
         return answer;
-    }
-
-    private CompletableFuture<SettlePartitionResponse> settlePartition(
-            RequestContext context, SettlePartitionRequest request) {
-        return queues.settle(context, request)
-                .thenApply(results -> SettlePartitionResponse.newBuilder()
-                        .addAllResults(results)
-                        .build());
     }
 
     private CompletableFuture<DescribeQueueResponse> describeQueue(

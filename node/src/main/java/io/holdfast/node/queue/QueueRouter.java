@@ -2,7 +2,6 @@ package io.holdfast.node.queue;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Context;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
@@ -15,7 +14,6 @@ import io.holdfast.internal.v1.AwaitResponse;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.PartitionFailure;
 import io.holdfast.internal.v1.QueueNodeServiceGrpc;
-import io.holdfast.internal.v1.QueueNodeServiceGrpc.QueueNodeServiceFutureStub;
 import io.holdfast.node.log.IntactReplicas;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MissingMajority;
@@ -276,7 +274,16 @@ final class QueueRouter {
 
         private CompletableFuture<AcquireResponse> acquireAt(int node, AcquireRequest part) {
             // Not cancelled together with the caller, because the router must learn of the leases to release them.
-            return at(node, () -> leases.acquire(part), Context.ROOT, ACQUIRE_TIMEOUT_MS, stub -> stub.acquire(part));
+            return at(
+                    node,
+                    () -> leases.acquire(part),
+                    Context.ROOT,
+                    address -> forwarder.sendBundled(
+                            context,
+                            address,
+                            QueueNodeServiceGrpc.getAcquireMethod(),
+                            part,
+                            TimeUnit.MILLISECONDS.toNanos(ACQUIRE_TIMEOUT_MS)));
         }
 
         private void nothing(Map<Integer, List<Integer>> byLeader, List<PartitionFailure> failures, int answered) {
@@ -386,9 +393,16 @@ final class QueueRouter {
 
         private record Said(int node, AwaitResponse answer) {}
 
+        /** A call of its own, because a bundled one cannot be cancelled. */
         private CompletableFuture<AwaitResponse> awaitAt(int node, AwaitRequest await, Context calls) {
             long timeoutMs = await.getWaitMs() + ACQUIRE_TIMEOUT_MS;
-            return at(node, () -> leases.await(await), calls, timeoutMs, stub -> stub.await(await));
+            return at(
+                    node,
+                    () -> leases.await(await),
+                    calls,
+                    address -> GrpcFutures.future(QueueNodeServiceGrpc.newFutureStub(forwarder.to(context, address))
+                            .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)
+                            .await(await)));
         }
 
         /** Calls the operation here if this is the node, or if the node's address is unknown. */
@@ -396,16 +410,13 @@ final class QueueRouter {
                 int node,
                 Supplier<CompletableFuture<T>> here,
                 Context calls,
-                long timeoutMs,
-                Function<QueueNodeServiceFutureStub, ListenableFuture<T>> there) {
+                Function<String, CompletableFuture<T>> there) {
             try {
                 String address = state.nodeAddress(node);
                 if (node == state.nodeId() || address.isEmpty()) {
                     return here.get();
                 }
-                return calls.call(() -> GrpcFutures.future(
-                        there.apply(QueueNodeServiceGrpc.newFutureStub(forwarder.to(context, address))
-                                .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS))));
+                return calls.call(() -> there.apply(address));
             } catch (Exception e) {
                 return CompletableFuture.failedFuture(e);
             }

@@ -10,7 +10,6 @@ import io.holdfast.internal.v1.QueueNodeServiceGrpc;
 import io.holdfast.internal.v1.SettlePartitionRequest;
 import io.holdfast.internal.v1.SettlePartitionResponse;
 import io.holdfast.node.metadata.ClusterState;
-import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.ByPartition;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Forwarder;
@@ -111,13 +110,14 @@ final class SettlementRouter {
                 .setPartition(partition)
                 .addAllSettlements(settlements);
         SettlePartitionRequest request = (transaction == null ? asked : asked.setTransaction(transaction)).build();
-        return forwarder.run(
-                context,
-                of,
-                () -> local.settle(context, request),
-                node -> GrpcFutures.map(
-                        QueueNodeServiceGrpc.newFutureStub(node).settlePartition(request),
-                        SettlePartitionResponse::getResultsList));
+        return forwarder
+                .runBundled(
+                        context,
+                        of,
+                        () -> local.settle(context, request),
+                        QueueNodeServiceGrpc.getSettlePartitionMethod(),
+                        () -> request)
+                .thenApply(SettlePartitionResponse::getResultsList);
     }
 
     /** The credit of a member in a partition that this node leads; null if it can have none. */

@@ -140,17 +140,24 @@ public final class Forwarder {
             Supplier<CompletableFuture<R>> local,
             MethodDescriptor<Q, R> method,
             Supplier<Q> request) {
-        return new Attempt<>(context, group, local, address -> send(context, address, method, request.get())).start();
+        return new Attempt<>(
+                        context,
+                        group,
+                        local,
+                        address -> sendBundled(context, address, method, request.get(), leftNanos(context)))
+                .start();
     }
 
-    private <Q extends MessageLite, R> CompletableFuture<R> send(
-            RequestContext context, String address, MethodDescriptor<Q, R> method, Q request) {
+    /** Sends a frequent request to a certain node, without retries. The answer arrives as in {@link #runBundled}. */
+    public <Q extends MessageLite, R> CompletableFuture<R> sendBundled(
+            RequestContext context, String address, MethodDescriptor<Q, R> method, Q request, long timeoutNanos) {
         if (!BundledCalls.takes(request)) {
+            CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
             return GrpcFutures.future(
-                    ClientCalls.futureUnaryCall(to(context, address).newCall(method, CallOptions.DEFAULT), request));
+                    ClientCalls.futureUnaryCall(to(context, address).newCall(method, options), request));
         }
         return bundles.computeIfAbsent(channels.forRequests(address), channel -> new BundledCalls(channel, timer))
-                .call(method, request, context.principal().toString(), leftNanos(context));
+                .call(method, request, context.principal().toString(), timeoutNanos);
     }
 
     private static long leftNanos(RequestContext context) {

@@ -78,10 +78,7 @@ final class LeaderCalls implements FeedLeaders {
         return at(
                         request.getGroupId(),
                         request.getPartition(),
-                        context -> queues.settle(context, request)
-                                .thenApply(results -> SettlePartitionResponse.newBuilder()
-                                        .addAllResults(results)
-                                        .build()),
+                        context -> queues.settle(context, request),
                         QueueNodeServiceGrpc.getSettlePartitionMethod(),
                         request)
                 .thenApply(SettlePartitionResponse::getResultsList);
