@@ -43,7 +43,10 @@ public final class LogServices {
         node.api().add(restores.service());
         node.api()
                 .addInternal(ApiService.of(NodeProducerServiceGrpc.getServiceDescriptor())
-                        .unary(NodeProducerServiceGrpc.getPublishEncodedMethod(), records()::publishEncoded)
+                        .unary(
+                                NodeProducerServiceGrpc.getPublishEncodedMethod(),
+                                records()::publishEncoded,
+                                records()::isQuick)
                         .build());
     }
 

@@ -320,6 +320,18 @@ public final class RecordPublisher {
                 .thenApply(PublishEncodedResponse::getResultsList);
     }
 
+    /** Whether {@link #publishEncoded} would not block. */
+    boolean isQuick(PublishEncodedRequest request) {
+        PublishRequest header = request.getHeader();
+        TopicRow topic = node.state().image().topic(header.getTopicId());
+        return topic != null
+                && !request.getScheduled()
+                && !header.hasTransaction()
+                && request.getSendIds().isEmpty()
+                && BatchWriter.isQuick(request.getBatch().asReadOnlyByteBuffer())
+                && BatchWriter.appendsWithoutBlocking(node.state(), topic, header.getPartition());
+    }
+
     /** Answers the {@link #publishOwn} of another node. */
     CompletableFuture<PublishEncodedResponse> publishEncoded(RequestContext context, PublishEncodedRequest request) {
         PublishRequest header = request.getHeader();

@@ -4,6 +4,8 @@ import com.google.common.collect.ImmutableList;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A service of the API: which operation answers which method. gRPC serves it as it is; another protocol translates its
@@ -13,8 +15,24 @@ import java.util.List;
  */
 public record ApiService(ServiceDescriptor descriptor, List<Unary<?, ?>> unary, List<Streaming<?, ?>> streaming) {
 
-    /** A method with one request and one response. */
-    public record Unary<Q, R>(MethodDescriptor<Q, R> method, Operation<Q, R> operation) {}
+    /**
+     * A method with one request and one response.
+     *
+     * @param isQuick whether the operation would not block for a request of another node, which then stays on its event loop; null if any may
+     */
+    public record Unary<Q, R>(
+            MethodDescriptor<Q, R> method,
+            Operation<Q, R> operation,
+            @Nullable Predicate<Q> isQuick) {
+        public Unary(MethodDescriptor<Q, R> method, Operation<Q, R> operation) {
+            this(method, operation, null);
+        }
+
+        /** @param wrapped must not block where the operation does not */
+        public Unary<Q, R> withOperation(Operation<Q, R> wrapped) {
+            return new Unary<>(method, wrapped, isQuick);
+        }
+    }
 
     /** A method with a stream of responses, and of requests, of which there may be just one. */
     public record Streaming<Q, R>(MethodDescriptor<Q, R> method, StreamOperation<Q, R> operation) {}
@@ -35,6 +53,11 @@ public record ApiService(ServiceDescriptor descriptor, List<Unary<?, ?>> unary, 
 
         public <Q, R> Builder unary(MethodDescriptor<Q, R> method, Operation<Q, R> operation) {
             unary.add(new Unary<>(method, operation));
+            return this;
+        }
+
+        public <Q, R> Builder unary(MethodDescriptor<Q, R> method, Operation<Q, R> operation, Predicate<Q> isQuick) {
+            unary.add(new Unary<>(method, operation, isQuick));
             return this;
         }
 

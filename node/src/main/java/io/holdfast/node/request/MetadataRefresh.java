@@ -110,7 +110,7 @@ public final class MetadataRefresh {
     }
 
     private <Q, R> ApiService.Unary<Q, R> around(ApiService.Unary<Q, R> one) {
-        return new ApiService.Unary<>(one.method(), around(one.operation()));
+        return one.withOperation(around(one.operation()));
     }
 
     private <Q, R> Operation<Q, R> around(Operation<Q, R> operation) {

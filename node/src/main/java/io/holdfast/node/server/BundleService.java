@@ -27,6 +27,7 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,20 +36,49 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the calls that other nodes forward in bundles, as the node port would run each of them. It trusts the principals that they name. gRPC
- * calls it on the event loops, and the executor runs the operations.
+ * calls it on the event loops, and the executor runs the operations that could block.
  */
 final class BundleService implements BindableService {
+    private static final int QUICK_BYTES_MAX = 32 << 10;
+
     private final Executor executor;
     private final Map<String, Method<?, ?>> methods = new ConcurrentHashMap<>();
     private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
 
+    private interface Work {
+        CompletableFuture<?> run(RequestContext context) throws InvalidProtocolBufferException;
+    }
+
     private record Method<Q, R>(ApiService.Unary<Q, R> unary, Function<Message, @Nullable String> check) {
-        CompletableFuture<R> run(RequestContext context, BundledCall call) throws InvalidProtocolBufferException {
-            Q request = BundledCalls.parse(unary.method().getRequestMarshaller(), call.getRequest());
+        Q parse(BundledCall call) throws InvalidProtocolBufferException {
+            return BundledCalls.parse(unary.method().getRequestMarshaller(), call.getRequest());
+        }
+
+        /** Null if the call could block, or is invalid. */
+        @Nullable
+        Work ifQuick(BundledCall call) {
+            Predicate<Q> isQuick = unary.isQuick();
+            if (isQuick == null || call.getRequest().size() > QUICK_BYTES_MAX) {
+                return null;
+            }
+            try {
+                Q request = parse(call);
+                return isQuick.test(request) ? context -> run(context, request) : null;
+            } catch (InvalidProtocolBufferException | RuntimeException invalid) {
+                return null;
+            }
+        }
+
+        Work later(BundledCall call) {
+            return context -> run(context, parse(call));
+        }
+
+        private CompletableFuture<R> run(RequestContext context, Q request) {
             String wrong = check.apply((Message) request);
             if (wrong != null) {
                 throw Refusal.invalid(wrong);
@@ -114,15 +144,27 @@ final class BundleService implements BindableService {
                 unanswered += bundle.getCallsCount();
             }
             long arrivedNanos = System.nanoTime();
-            executor.execute(() ->
-                    WakeUps.together(() -> bundle.getCallsList().forEach(call -> run(call, arrivedNanos))));
+            List<Runnable> runs = new ArrayList<>();
+            boolean areQuick = true;
+            for (BundledCall call : bundle.getCallsList()) {
+                Method<?, ?> method = methods.get(call.getMethod());
+                Work quick = areQuick && method != null ? method.ifQuick(call) : null;
+                areQuick = quick != null;
+                Work work = quick != null ? quick : method != null ? method.later(call) : context -> unknown(call);
+                runs.add(() -> run(call, method, work, arrivedNanos));
+            }
+            Runnable all = () -> WakeUps.together(() -> runs.forEach(Runnable::run));
+            if (areQuick) {
+                all.run();
+            } else {
+                executor.execute(all);
+            }
         }
 
-        private void run(BundledCall call, long arrivedNanos) {
-            Method<?, ?> method = methods.get(call.getMethod());
+        private void run(BundledCall call, @Nullable Method<?, ?> method, Work work, long arrivedNanos) {
             boolean isRead = method != null && method.unary.method().isSafe();
             BundledAnswer.Builder answer = BundledAnswer.newBuilder().setId(call.getId());
-            response(method, call, arrivedNanos).whenComplete((response, failure) -> {
+            response(work, call, arrivedNanos).whenComplete((response, failure) -> {
                 if (failure == null) {
                     answer.setResponse(((Message) response).toByteString());
                 } else {
@@ -134,16 +176,17 @@ final class BundleService implements BindableService {
             });
         }
 
-        private CompletableFuture<?> response(@Nullable Method<?, ?> method, BundledCall call, long arrivedNanos) {
-            if (method == null) {
-                return CompletableFuture.failedFuture(Refusal.of(
-                        ErrorReason.ERROR_REASON_UNAVAILABLE,
-                        "try again in a moment: the node is starting, or has no method " + call.getMethod()));
-            }
+        private static CompletableFuture<?> unknown(BundledCall call) {
+            return CompletableFuture.failedFuture(Refusal.of(
+                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+                    "try again in a moment: the node is starting, or has no method " + call.getMethod()));
+        }
+
+        private CompletableFuture<?> response(Work work, BundledCall call, long arrivedNanos) {
             try {
                 Caller caller = Caller.proven(Principal.parse(call.getPrincipal()));
                 long deadlineNanos = arrivedNanos + call.getTimeoutNs();
-                return method.run(new RequestContext(caller, from, deadlineNanos, true, false, cancelled), call);
+                return work.run(new RequestContext(caller, from, deadlineNanos, true, false, cancelled));
             } catch (InvalidProtocolBufferException | RuntimeException e) {
                 return CompletableFuture.failedFuture(e);
             }

@@ -24,7 +24,7 @@ record ForwardedMemory(MemoryShare share) {
     }
 
     private <Q, R> ApiService.Unary<Q, R> counting(ApiService.Unary<Q, R> one) {
-        return new ApiService.Unary<>(one.method(), (context, request) -> {
+        return one.withOperation((context, request) -> {
             int bytes = ((Message) request).getSerializedSize();
             if (bytes < COUNTED_BYTES_MIN) {
                 return one.operation().run(context, request);

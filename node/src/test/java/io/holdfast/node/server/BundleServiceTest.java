@@ -47,8 +47,10 @@ class BundleServiceTest {
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final RestoreBatchesResponse DONE = RestoreBatchesResponse.getDefaultInstance();
 
-    private record Arrived(RequestContext context, String topic, CompletableFuture<RestoreBatchesResponse> answer) {}
+    private record Arrived(
+            RequestContext context, String topic, boolean isInPool, CompletableFuture<RestoreBatchesResponse> answer) {}
 
+    private final ThreadLocal<Boolean> isInPool = ThreadLocal.withInitial(() -> false);
     private final BlockingQueue<Arrived> arrived = new LinkedBlockingQueue<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private NodeConfig config;
@@ -75,7 +77,7 @@ class BundleServiceTest {
                 .forEach(method -> hello.unary(method, (context, request) -> new CompletableFuture<>()));
         server = new ApiServer(
                 config,
-                Runnable::run,
+                this::runInPool,
                 hello.build(),
                 new ClusterThreads(Runnable::run, Runnable::run),
                 List.of(),
@@ -83,15 +85,31 @@ class BundleServiceTest {
                 TestInbound.ample().memory,
                 TestResponses.ample());
         server.add(ApiService.of(BackupServiceGrpc.getServiceDescriptor())
-                .unary(BackupServiceGrpc.getRestoreBatchesMethod(), (context, request) -> {
-                    Arrived one = new Arrived(context, request.getPartition().getTopic(), new CompletableFuture<>());
-                    arrived.add(one);
-                    return one.answer;
-                })
+                .unary(
+                        BackupServiceGrpc.getRestoreBatchesMethod(),
+                        (context, request) -> {
+                            Arrived one = new Arrived(
+                                    context,
+                                    request.getPartition().getTopic(),
+                                    isInPool.get(),
+                                    new CompletableFuture<>());
+                            arrived.add(one);
+                            return one.answer;
+                        },
+                        request -> request.getPartition().getTopic().startsWith("quick"))
                 .build());
         server.started();
         channels = new NodeChannels(null, () -> "ours");
         calls = to(config.nodePort());
+    }
+
+    private void runInPool(Runnable task) {
+        isInPool.set(true);
+        try {
+            task.run();
+        } finally {
+            isInPool.remove();
+        }
     }
 
     private BundledCalls to(int port) {
@@ -146,6 +164,18 @@ class BundleServiceTest {
         assertThat(first.get(60, SECONDS)).isEqualTo(DONE);
         assertThat(waiting.context.principal()).isEqualTo(Principal.ofUser("alice"));
         assertThat(waiting.context.isForwarded()).isTrue();
+    }
+
+    @Test
+    void shouldKeepOnlySmallCallsThatCannotBlockOffThePool() throws Exception {
+        call("quick", LONG);
+        assertThat(next().isInPool).isFalse();
+
+        call("other", LONG);
+        assertThat(next().isInPool).isTrue();
+
+        call("quick" + "t".repeat(100_000), LONG);
+        assertThat(next().isInPool).isTrue();
     }
 
     @Test
