@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** JetStream where it meets the other protocols, the command line, backups and mirrors. */
 @Tag("both-engines")
@@ -129,6 +130,25 @@ class JetStreamIT {
         assertThat(next.connection().request(held.getReplyTo(), null, PATIENCE)).isNotNull();
         assertThat(site.run(0, "consume held --queue packer").lines()).containsExactly("b");
         assertThat(next.info("packer", "ack_floor/stream_seq")).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void shouldSettleAnAcknowledgementThatNoPullFollows(int node) throws Exception {
+        JetStreamUser user = user(site, 1, "lastack" + node).create("");
+        user.consumer("c", "ack_wait:600000000000");
+        user.publish("ab");
+        JetStreamUser worker = user(site, node, "lastack" + node);
+        List<Message> held = worker.fetch("c", 2);
+
+        held.get(0).ack();
+        await("that of an idle connection", PATIENCE, () -> user.info("c", "num_ack_pending") == 1);
+        long written = worker.connection().getStatistics().getOutMsgs();
+        held.get(1).ack();
+        await("the write", PATIENCE, () -> worker.connection().getStatistics().getOutMsgs() > written);
+        worker.connection().flushBuffer();
+        worker.connection().close();
+        await("that of a closed connection", PATIENCE, () -> user.info("c", "num_ack_pending") == 0);
     }
 
     @Test

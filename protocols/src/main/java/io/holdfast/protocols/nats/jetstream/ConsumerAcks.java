@@ -2,8 +2,11 @@ package io.holdfast.protocols.nats.jetstream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.util.Durations;
+import io.holdfast.consensus.WakeUps;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.subject.live.LiveMessage;
@@ -13,26 +16,32 @@ import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.SettleRequest;
 import io.holdfast.v1.SettleResponse;
 import io.holdfast.v1.Settlement;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the acknowledgements of one connection into settlements. Those that arrive during a call share the next one. On the event loop. */
+/**
+ * Turns the acknowledgements of one connection into settlements. Those that arrive during a call share the next one. Between two pulls,
+ * they wait briefly for the second, so that a fetch and the acknowledgements before it take one Raft entry. On the event loop.
+ */
 final class ConsumerAcks {
     static final String PREFIX = "$JS.ACK.";
     static final String NEXT = "+NXT";
     private static final String TERM = "+TERM";
     private static final int REASON_CHARACTERS_MAX = 16_384;
     private static final int BATCH_MAX = 4_096;
+    private static final Duration PULL_WAIT = Duration.ofMillis(50);
 
     /** Memory is counted for so many at a time. */
     private static final int COUNTED = 64;
@@ -47,6 +56,9 @@ final class ConsumerAcks {
     /** The newest batch of each consumer, until it is applied. */
     private final Map<ConsumerName, Batch> batches = new HashMap<>();
 
+    /** The consumers for which a take is under way. It may wait for the room that an acknowledgement makes. */
+    private final Multiset<ConsumerName> taking = HashMultiset.create();
+
     private static final class Batch {
         private final SettleRequest.Builder request = SettleRequest.newBuilder();
         private final Map<Integer, Subject> confirmations = new HashMap<>();
@@ -54,12 +66,16 @@ final class ConsumerAcks {
         /** The advisories that a topic must store before their messages end. After the attempt, those that it has not stored. */
         private final NavigableMap<Integer, Advisories.Event> unstored = new TreeMap<>();
 
+        /** Completes on the event loop when the batch waits for nothing but the one before it. */
+        private final CompletableFuture<Void> due = new CompletableFuture<>();
+
         private final CompletableFuture<Void> applied = new CompletableFuture<>();
 
         /** Completes when the messages that were given back so far are ready again. */
         private CompletableFuture<Void> returned = DONE;
 
         private @Nullable ConsumerDeclaration consumer;
+        private boolean isUrgent;
         private boolean isSent;
     }
 
@@ -119,10 +135,19 @@ final class ConsumerAcks {
         } else {
             return true;
         }
-        add(name, settlement.build(), replyTo);
-        Batch batch = Objects.requireNonNull(batches.get(name));
+        Batch batch = append(name, settlement.build(), replyTo);
         batch.consumer = consumer;
         int place = batch.request.getSettlementsCount() - 1;
+        boolean mayWait = settlement.getOutcome() == Outcome.OUTCOME_ACCEPT
+                && replyTo == null
+                && !taking.contains(name)
+                && place + 1 < Math.min(BATCH_MAX, consumer.pendingMax() / 2);
+        if (!mayWait) {
+            sendSoon(batch);
+        } else if (place == 0) {
+            Future<?> timer = connection.schedule(PULL_WAIT, () -> batch.due.complete(null));
+            batch.due.thenRun(() -> timer.cancel(false));
+        }
         if (advisory != null) {
             batch.advisories.put(place, advisory);
         } else if (toStore != null) {
@@ -146,7 +171,19 @@ final class ConsumerAcks {
         }
     }
 
-    void add(ConsumerName name, Settlement settlement, @Nullable Subject replyTo) {
+    void add(ConsumerName name, Settlement settlement) {
+        sendSoon(append(name, settlement, null));
+    }
+
+    /** The acknowledgements that the loop is reading still join the batch. */
+    private void sendSoon(Batch batch) {
+        if (!batch.isUrgent) {
+            batch.isUrgent = true;
+            batch.due.completeAsync(() -> null, connection.loop());
+        }
+    }
+
+    private Batch append(ConsumerName name, Settlement settlement, @Nullable Subject replyTo) {
         Batch batch = batches.get(name);
         if (batch == null || batch.isSent || batch.request.getSettlementsCount() == BATCH_MAX) {
             batch = follow(name, batch);
@@ -165,6 +202,7 @@ final class ConsumerAcks {
         if (place == BATCH_MAX - 1) {
             connection.pauseUntil(batch.applied);
         }
+        return batch;
     }
 
     private Batch follow(ConsumerName name, @Nullable Batch before) {
@@ -173,14 +211,12 @@ final class ConsumerAcks {
         batches.put(name, batch);
         RequestContext context =
                 connection.context().until(new CompletableFuture<>()); // a client may close right after its last one
-        (before == null ? DONE : before.applied)
-                .thenComposeAsync(
-                        ok -> {
-                            batch.isSent = true;
-                            batch.request.setTopic(name.topic()).setGroup(name.group());
-                            return batch.unstored.isEmpty() ? settle(context, batch) : storeAndSettle(context, batch);
-                        },
-                        connection.loop())
+        CompletableFuture.allOf(before == null ? DONE : before.applied, batch.due)
+                .thenCompose(ok -> {
+                    batch.isSent = true;
+                    batch.request.setTopic(name.topic()).setGroup(name.group());
+                    return batch.unstored.isEmpty() ? settle(context, batch) : storeAndSettle(context, batch);
+                })
                 .whenCompleteAsync(
                         (settled, failure) -> {
                             batches.remove(name, batch);
@@ -235,13 +271,31 @@ final class ConsumerAcks {
                                         connection.loop()));
     }
 
-    /** Completes when those of a consumer have their results: all, or only those that give a message back. Never fails. */
-    CompletableFuture<Void> applied(ConsumerName name, boolean all) {
+    /**
+     * Sends the waiting acknowledgements of a consumer together with a take.
+     *
+     * @param awaitsAll whether the take waits for the results of all, or only of those that give a message back
+     */
+    <T> CompletableFuture<T> sendWith(ConsumerName name, boolean awaitsAll, Supplier<CompletableFuture<T>> take) {
         Batch last = batches.get(name);
-        return last == null ? DONE : all ? last.applied : last.returned;
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<T> taken = begun.thenCompose(
+                        ok -> last == null ? DONE : awaitsAll ? last.applied : last.returned)
+                .thenCompose(ok -> take.get());
+        taking.add(name);
+        taken.whenCompleteAsync((ok, failure) -> taking.remove(name), connection.loop());
+        WakeUps.together(() -> {
+            if (last != null) {
+                last.due.complete(null);
+            }
+            begun.complete(null);
+        });
+        return taken;
     }
 
-    CompletableFuture<Void> applied() {
+    /** Sends all that wait, and completes when they have their results. Never fails. */
+    CompletableFuture<Void> flush() {
+        batches.values().forEach(this::sendSoon);
         return CompletableFuture.allOf(
                 batches.values().stream().map(batch -> batch.applied).toArray(CompletableFuture[]::new));
     }

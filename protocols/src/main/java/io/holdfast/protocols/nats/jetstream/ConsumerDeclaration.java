@@ -144,10 +144,12 @@ record ConsumerDeclaration(ObjectNode json) {
                 .setDiscardDead(true)
                 .setUnlimitedFailures(number("max_deliver") < 0)
                 .setFailuresMax(Ints.saturatedCast(Math.max(0, number("max_deliver"))))
-                .setInFlightMax(
-                        number("max_ack_pending") > 0
-                                ? (int) Math.min(number("max_ack_pending"), PENDING_MAX)
-                                : PENDING_MAX);
+                .setInFlightMax(pendingMax());
+    }
+
+    /** How many messages can be unacknowledged. */
+    int pendingMax() {
+        return number("max_ack_pending") > 0 ? (int) Math.min(number("max_ack_pending"), PENDING_MAX) : PENDING_MAX;
     }
 
     String name() {

@@ -63,8 +63,10 @@ final class GroupConsumer implements ConsumerSource {
                 .setWait(Durations.fromNanos(limits.waitNanos()))
                 .build();
         return acknowledgements
-                .applied(name, limits.waitNanos() == 0)
-                .thenCompose(ok -> jetStream.call(context, QueueServiceGrpc.getPollMethod(), request))
+                .sendWith(
+                        name,
+                        limits.waitNanos() == 0,
+                        () -> jetStream.call(context, QueueServiceGrpc.getPollMethod(), request))
                 .thenApply(PollResponse::getDeliveriesList);
     }
 
@@ -78,8 +80,7 @@ final class GroupConsumer implements ConsumerSource {
                     Settlement.newBuilder()
                             .setOffset(taken.get(i).getRecord().getOffset())
                             .setOutcome(i < count ? Outcome.OUTCOME_ACCEPT : Outcome.OUTCOME_RELEASE)
-                            .build(),
-                    null);
+                            .build());
         }
     }
 

@@ -243,11 +243,12 @@ public final class JetStreamSession {
 
     /** Completes when the acknowledgements so far have their results. Never fails. */
     public CompletableFuture<Void> synced() {
-        return acknowledgements.applied();
+        return acknowledgements.flush();
     }
 
     public void close() {
         gets.close();
         feeds.close();
+        acknowledgements.flush();
     }
 }
