@@ -42,6 +42,8 @@ final class ConsumerAcks {
     private static final int REASON_CHARACTERS_MAX = 16_384;
     private static final int BATCH_MAX = 4_096;
     private static final Duration PULL_WAIT = Duration.ofMillis(50);
+    /** With a shorter {@code ack_wait}, that wait could often cause a redelivery. */
+    private static final Duration ACK_WAIT_MIN = Duration.ofSeconds(5);
 
     /** Memory is counted for so many at a time. */
     private static final int COUNTED = 64;
@@ -141,6 +143,7 @@ final class ConsumerAcks {
         boolean mayWait = settlement.getOutcome() == Outcome.OUTCOME_ACCEPT
                 && replyTo == null
                 && !taking.contains(name)
+                && consumer.number("ack_wait") >= ACK_WAIT_MIN.toNanos()
                 && place + 1 < Math.min(BATCH_MAX, consumer.pendingMax() / 2);
         if (!mayWait) {
             sendSoon(batch);
