@@ -46,7 +46,11 @@ describe('a program', { concurrency: true }, () => {
   });
 
   test('is warned if it leaves many clients open', async (t) => {
-    assert.match(await outputOf(program(t, "for (let i = 0; i < 102; i++) await new Client().publish('nobody', '');")), /share one client/);
+    // A client without a call would close its connection after a while.
+    const code = `for (let i = 0; i < 102; i++) await new Client().subscribe('quiet');
+      setImmediate(() => process.exit());`;
+
+    assert.match(await outputOf(program(t, code)), /share one client/);
   });
 
   test('keeps its partition and its calls while it blocks the event loop', async (t) => {

@@ -146,6 +146,9 @@ class PulsarTopicsIT {
         try (TableView<String> table =
                         pulsar.newTableView(Schema.STRING).topic(topic).create();
                 Producer<String> producer = producer(Schema.STRING)) {
+            // The client's first read can end while messages are between its queue of a partition and that of the
+            // table.
+            table.refreshAsync().get(WAIT, SECONDS);
             assertThat(table.keySet()).containsOnly("a", "b", "c");
             producer.newMessage().key("a").value(null).send();
             table.refreshAsync().get(WAIT, SECONDS);
