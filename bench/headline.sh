@@ -1,6 +1,6 @@
 #!/bin/sh
 # Measures the headline figures of docs/performance.md: Holdfast on Ratis beside each peer. Prints their tables, and writes headline.md
-# and headline.svg to bench/target. Takes about 55 minutes, and 60 GB of free disk. Needs root, and rabbitmq-server and nats-server on the PATH.
+# and headline.svg to bench/target. Takes about an hour, and 60 GB of free disk. Needs root, and rabbitmq-server and nats-server on the PATH.
 #
 #   bench/headline.sh
 #   PARTS="jobs pulsar" WARM_SECONDS=60 bench/headline.sh
