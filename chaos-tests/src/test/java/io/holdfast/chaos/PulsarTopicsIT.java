@@ -143,12 +143,11 @@ class PulsarTopicsIT {
     void shouldFollowPartitionsInATableView() throws Exception {
         assertThat(admin("PUT", path() + "/partitions", "2")).isEqualTo("204 ");
         sendBatch("a", "b", "c");
-        try (TableView<String> table =
-                        pulsar.newTableView(Schema.STRING).topic(topic).create();
+        // The client waits for the existing messages only if the topic has its full name.
+        try (TableView<String> table = pulsar.newTableView(Schema.STRING)
+                        .topic("persistent://public/default/" + topic)
+                        .create();
                 Producer<String> producer = producer(Schema.STRING)) {
-            // The client's first read can end while messages are between its queue of a partition and that of the
-            // table.
-            table.refreshAsync().get(WAIT, SECONDS);
             assertThat(table.keySet()).containsOnly("a", "b", "c");
             producer.newMessage().key("a").value(null).send();
             table.refreshAsync().get(WAIT, SECONDS);
