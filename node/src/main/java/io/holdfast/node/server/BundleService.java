@@ -27,7 +27,6 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,28 +53,27 @@ final class BundleService implements BindableService {
         CompletableFuture<?> run(RequestContext context) throws InvalidProtocolBufferException;
     }
 
+    /** @param isQuick whether its work cannot block */
+    private record Prepared(BundledCall call, boolean isRead, boolean isQuick, Work work) {}
+
     private record Method<Q, R>(ApiService.Unary<Q, R> unary, Function<Message, @Nullable String> check) {
-        Q parse(BundledCall call) throws InvalidProtocolBufferException {
-            return BundledCalls.parse(unary.method().getRequestMarshaller(), call.getRequest());
-        }
-
-        /** Null if the call could block, or is invalid. */
-        @Nullable
-        Work ifQuick(BundledCall call) {
+        /** Decodes only a small request that may be quick. The pool decodes the others, and refuses the invalid ones. */
+        Prepared prepare(BundledCall call) {
+            boolean isRead = unary.method().isSafe();
             Predicate<Q> isQuick = unary.isQuick();
-            if (isQuick == null || call.getRequest().size() > QUICK_BYTES_MAX) {
-                return null;
+            if (isQuick != null && call.getRequest().size() <= QUICK_BYTES_MAX) {
+                try {
+                    Q request = parse(call);
+                    return new Prepared(call, isRead, isQuick.test(request), context -> run(context, request));
+                } catch (InvalidProtocolBufferException | RuntimeException invalid) {
+                    // The operation finds the fault again, and answers with it.
+                }
             }
-            try {
-                Q request = parse(call);
-                return isQuick.test(request) ? context -> run(context, request) : null;
-            } catch (InvalidProtocolBufferException | RuntimeException invalid) {
-                return null;
-            }
+            return new Prepared(call, isRead, false, context -> run(context, parse(call)));
         }
 
-        Work later(BundledCall call) {
-            return context -> run(context, parse(call));
+        private Q parse(BundledCall call) throws InvalidProtocolBufferException {
+            return BundledCalls.parse(unary.method().getRequestMarshaller(), call.getRequest());
         }
 
         private CompletableFuture<R> run(RequestContext context, Q request) {
@@ -144,31 +142,30 @@ final class BundleService implements BindableService {
                 unanswered += bundle.getCallsCount();
             }
             long arrivedNanos = System.nanoTime();
-            List<Runnable> runs = new ArrayList<>();
-            boolean areQuick = true;
-            for (BundledCall call : bundle.getCallsList()) {
-                Method<?, ?> method = methods.get(call.getMethod());
-                Work quick = areQuick && method != null ? method.ifQuick(call) : null;
-                areQuick = quick != null;
-                Work work = quick != null ? quick : method != null ? method.later(call) : context -> unknown(call);
-                runs.add(() -> run(call, method, work, arrivedNanos));
-            }
-            Runnable all = () -> WakeUps.together(() -> runs.forEach(Runnable::run));
-            if (areQuick) {
+            List<Prepared> calls =
+                    bundle.getCallsList().stream().map(this::prepare).toList();
+            Runnable all = () -> WakeUps.together(() -> calls.forEach(call -> run(call, arrivedNanos)));
+            if (calls.stream().allMatch(Prepared::isQuick)) {
                 all.run();
             } else {
                 executor.execute(all);
             }
         }
 
-        private void run(BundledCall call, @Nullable Method<?, ?> method, Work work, long arrivedNanos) {
-            boolean isRead = method != null && method.unary.method().isSafe();
+        private Prepared prepare(BundledCall call) {
+            Method<?, ?> method = methods.get(call.getMethod());
+            return method == null ? new Prepared(call, false, false, context -> unknown(call)) : method.prepare(call);
+        }
+
+        private void run(Prepared prepared, long arrivedNanos) {
+            BundledCall call = prepared.call;
             BundledAnswer.Builder answer = BundledAnswer.newBuilder().setId(call.getId());
-            response(work, call, arrivedNanos).whenComplete((response, failure) -> {
+            response(prepared.work, call, arrivedNanos).whenComplete((response, failure) -> {
                 if (failure == null) {
                     answer.setResponse(((Message) response).toByteString());
                 } else {
-                    StatusRuntimeException status = isRead ? Errors.readStatus(failure) : Errors.status(failure);
+                    StatusRuntimeException status =
+                            prepared.isRead ? Errors.readStatus(failure) : Errors.status(failure);
                     answer.setFailure(Objects.requireNonNull(StatusProto.fromThrowable(status))
                             .toByteString());
                 }
