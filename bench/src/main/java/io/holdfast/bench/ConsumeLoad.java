@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Reads a topic from its start as fast as one consumer can, once or repeatedly until its time is over. Without a warm-up, it counts from
- * the first records on.
+ * the first records on. A topic that ends within the warm-up is read again, until one whole pass is measured.
  */
 public final class ConsumeLoad {
     private static final Duration POLL = Duration.ofMillis(200);
@@ -37,9 +37,12 @@ public final class ConsumeLoad {
         long warm = nanoClock.getAsLong() + shape.warmUp().toNanos();
         long end = warm + shape.measured().toNanos();
         long lastAt;
+        boolean isShort = false;
         do {
+            boolean isWarm = nanoClock.getAsLong() >= warm;
             lastAt = readToEnd(target, meter, warm, end);
-        } while (again && lastAt < end && nanoClock.getAsLong() < end);
+            isShort = !isWarm && (isShort || !meter.isCounting());
+        } while ((again || isShort) && lastAt < end && nanoClock.getAsLong() < end);
         if (!meter.isCounting()) {
             meter.begin();
         }

@@ -32,12 +32,20 @@ class ConsumeLoadTest {
         assertThat(result.records()).isEqualTo(50 * RECORDS);
     }
 
-    private LoadResult run(ThreeRecords target, boolean again) throws Exception {
-        return new ConsumeLoad(shape(), again, () -> nanos).run(target, new ProcessCosts(List.of()), interval -> {});
+    @Test
+    void shouldMeasureATopicThatEndsWithinTheWarmUp() throws Exception {
+        ThreeRecords target = new ThreeRecords();
+        assertThat(run(target, false, POLL.multipliedBy(8)).records()).isEqualTo(RECORDS);
+        assertThat(target.opened).isEqualTo(3);
     }
 
-    private static LoadShape shape() {
-        return new LoadShape("t", 1, 16, 0, 1024, 1024, Duration.ZERO, "none", Duration.ZERO, MEASURED);
+    private LoadResult run(ThreeRecords target, boolean again) throws Exception {
+        return run(target, again, Duration.ZERO);
+    }
+
+    private LoadResult run(ThreeRecords target, boolean again, Duration warmUp) throws Exception {
+        LoadShape shape = new LoadShape("t", 1, 16, 0, 1024, 1024, Duration.ZERO, "none", warmUp, MEASURED);
+        return new ConsumeLoad(shape, again, () -> nanos).run(target, new ProcessCosts(List.of()), interval -> {});
     }
 
     /** A topic of three records, which arrive one by one. A poll takes {@link #POLL} of the test's clock. */
