@@ -57,6 +57,23 @@ public final class IntactReplicas {
                 : node.forwarder().run(context, group, local, remote);
     }
 
+    /** Like {@link #onReplica}, but a node without a replica first asks one in its own rack. For reads of many bytes. */
+    <T> CompletableFuture<T> inOwnRack(
+            RequestContext context,
+            GroupId group,
+            boolean acceptsAny,
+            Supplier<CompletableFuture<T>> local,
+            Function<Channel, ListenableFuture<T>> remote) {
+        ClusterState state = node.state();
+        int near = state.replica(group) != null || context.isForwarded() || context.acceptsAnyReplica()
+                ? 0
+                : state.replicaInRack(group, node.config().rack());
+        Supplier<CompletableFuture<T>> anywhere = () -> onReplica(context, group, acceptsAny, local, remote);
+        return near == 0 || near == state.nodeId()
+                ? anywhere.get()
+                : node.forwarder().runOn(context, near, local, remote).exceptionallyCompose(failure -> anywhere.get());
+    }
+
     /**
      * The result of a read, or else that of the first other replica that can answer. Fails with DATA_DAMAGED only if each replica has
      * the damage, and with UNAVAILABLE if one could not be asked.

@@ -214,12 +214,12 @@ public final class LogOperations {
         if (context.client().callsApi()) {
             context.client().consumers().read(request.getPartition().getTopic());
         }
-        CompletableFuture<ReadResponse> read = intact.onReplica(
+        CompletableFuture<ReadResponse> read = intact.inOwnRack(
                 context,
                 group,
                 request.getConsistency().hasAny(),
                 () -> reads.read(context, group, request),
-                leader -> RemoteReads.read(context, leader, request, reads.bytesMax(request)));
+                other -> RemoteReads.read(context, other, request, reads.bytesMax(request)));
         return intact.orElsewhere(
                 read,
                 context,

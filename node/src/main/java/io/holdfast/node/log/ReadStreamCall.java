@@ -7,6 +7,7 @@ import io.holdfast.node.connection.ClientConsumer;
 import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.RackRedirect;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.RequestStream;
 import io.holdfast.node.request.ResponseStream;
@@ -67,9 +68,11 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
         final GroupId group;
         final PartitionReplica replica;
         final ReadRequest request;
+        final RackRedirect rack;
         long offset;
 
-        Open(GroupId group, PartitionReplica replica, ReadRequest request, long offset) {
+        Open(GroupId group, PartitionReplica replica, ReadRequest request, RackRedirect rack, long offset) {
+            this.rack = rack;
             this.group = group;
             this.replica = replica;
             this.request = request;
@@ -117,6 +120,8 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
         opening = true;
         reads.checkFilters(request);
         GroupId group = node.state().group(request.getPartition());
+        RackRedirect rack = context.acceptsAnyReplica() ? RackRedirect.NONE : RackRedirect.of(request.getRack());
+        rack.checkReplica(node.state(), group);
         PartitionReplica replica =
                 context.acceptsAnyReplica() ? AnyReplica.local(node.state(), group) : reads.replica(group);
         ClientConsumer listed = context.client()
@@ -140,6 +145,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
                         group,
                         replica,
                         request,
+                        rack,
                         reads.startOffset(replica, request.getStart(), Isolation.of(request.getUncommitted())));
                 wake();
             } catch (Refusal e) {
@@ -305,11 +311,18 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
      */
     private synchronized void signOfLife() {
         Open read = open;
-        if (read == null || closed || !(waiting.get() || awaitsMemory)) {
+        if (read == null || closed) {
             return;
         }
         try {
+            read.rack.checkReplica(node.state(), read.group);
+            if (!(waiting.get() || awaitsMemory)) {
+                return;
+            }
             reads.checkInUse(read.group, read.replica);
+            if (read.rack.isStranded(node.state(), read.group)) {
+                throw RackRedirect.leftBehind();
+            }
         } catch (Refusal e) {
             fail(e);
             return;

@@ -183,7 +183,7 @@ public final class ClusterHealth {
                 replicas, voters, Math.min(topic.getReplicas(), image.nodes().size()));
     }
 
-    private ReplicaState reportedState(GroupId group, int node) {
+    ReplicaState reportedState(GroupId group, int node) {
         ReplicaState whole = ofNode(node);
         Heard heard = reports.get(node);
         if (heard == null || whole != REPLICA_STATE_IN_SYNC) {

@@ -298,6 +298,22 @@ public final class ClusterState {
                 || (replica.isHibernated() && leader(replica.group().group()) == nodeId);
     }
 
+    /** Whether this node is in the rack. */
+    public boolean isInRack(String rack) {
+        return RackReplicas.isIn(this, nodeId(), rack);
+    }
+
+    /** See {@link RackReplicas#replicaIn}. */
+    public int replicaInRack(GroupId group, String rack) {
+        return RackReplicas.replicaIn(this, group, rack);
+    }
+
+    /** Whether this node has a rack, and its replica is a follower that may serve the readers there. */
+    public boolean followsInSync(PartitionReplica replica) {
+        return servesReads(replica)
+                && RackReplicas.followsInSync(this, replica.group().group());
+    }
+
     /** The known leader of a group, or else the node that should lead; 0 if there is none. */
     public int leader(GroupId group) {
         PartitionReplica local = disks.standsAsideHere(group) ? null : replicas.get(group);

@@ -32,6 +32,7 @@ final class ConsumeCall extends DeliveringCall<ConsumeResponse> implements Reque
         if (request.hasOpen() && !isOpened) {
             isOpened = true;
             inOrder(() -> {
+                prefer(request.getOpen().getRack());
                 member = new StreamMember(this, request.getOpen());
                 member.join();
             });

@@ -4,12 +4,11 @@ import com.google.common.collect.Maps;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.log.follow.LogFollower;
-import io.holdfast.node.metadata.ClusterHealth;
 import io.holdfast.node.request.Need;
+import io.holdfast.node.request.RackRedirect;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.DeletedRecords;
-import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.Start;
@@ -55,15 +54,12 @@ abstract class DeliveredTopic implements LogFollower.ResponseSource {
         if (++ticks % CHECK_TICKS != 0) {
             return;
         }
-        ClusterHealth health = call.shared.node().state().health();
         Map<Integer, Long> before = leftBehind;
         leftBehind = call.isReady()
-                ? Map.copyOf(Maps.filterKeys(next, p -> health.isLeftBehind(GroupId.ofPartition(any.getTopicId(), p))))
+                ? Map.copyOf(Maps.filterKeys(next, p -> call.isLeftBehind(GroupId.ofPartition(any.getTopicId(), p))))
                 : Map.of();
         if (!Collections.disjoint(before.entrySet(), leftBehind.entrySet())) {
-            throw Refusal.of(
-                    ErrorReason.ERROR_REASON_UNAVAILABLE,
-                    "use another node: a replica on this one gets no records from its leader");
+            throw RackRedirect.leftBehind();
         }
     }
 

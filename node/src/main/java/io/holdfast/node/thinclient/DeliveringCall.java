@@ -1,11 +1,15 @@
 package io.holdfast.node.thinclient;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.log.follow.LogFollower;
+import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.RackRedirect;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.ResponseStream;
 import io.holdfast.node.task.SerialExecutor;
+import io.holdfast.v1.RackPreference;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -33,6 +37,7 @@ abstract class DeliveringCall<R> {
     private final ResponseStream<R> to;
     private final Executor steps;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private RackRedirect rack = RackRedirect.NONE;
     private int silentTicks;
 
     DeliveringCall(RecordServices.Shared shared, RequestContext context, ResponseStream<R> to) {
@@ -66,6 +71,18 @@ abstract class DeliveringCall<R> {
         return closed;
     }
 
+    /** @throws Refusal if the client should use a node in its rack */
+    final void prefer(RackPreference wanted) {
+        rack = RackRedirect.of(wanted);
+        rack.checkNode(shared.node().state());
+    }
+
+    /** Whether the client should read the partition through another node. */
+    final boolean isLeftBehind(GroupId group) {
+        ClusterState state = shared.node().state();
+        return state.health().isLeftBehind(group) || rack.isStranded(state, group);
+    }
+
     final boolean isReady() {
         return to.isReady() && takesRecords();
     }
@@ -93,6 +110,7 @@ abstract class DeliveringCall<R> {
                 keepAlive();
             }
             onTick();
+            rack.checkNode(shared.node().state());
         });
     }
 

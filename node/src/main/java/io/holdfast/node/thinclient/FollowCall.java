@@ -59,6 +59,7 @@ final class FollowCall extends DeliveringCall<FollowResponse> implements Request
     private void open(FollowRequest request) {
         ClusterState state = shared.node().state();
         TopicRow topic = state.topic(request.getTopic(), request.getTopicId());
+        prefer(request.getRack());
         List<Integer> chosen = request.getPartitionsCount() == 0
                 ? IntStream.range(0, topic.getAssignmentsCount()).boxed().toList()
                 : request.getPartitionsList().stream().distinct().toList();

@@ -99,6 +99,7 @@ final class MemberSession {
                 .setGroup(open.getGroup())
                 .setMemberId(id)
                 .setJoin(seenVersion == 0)
+                .setRack(open.getRack().getRack())
                 .addAllTopics(open.getTopicsList())
                 .addAllOwned(owned)
                 .setSeenVersion(seenVersion)

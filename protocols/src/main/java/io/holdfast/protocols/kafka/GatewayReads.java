@@ -60,7 +60,7 @@ final class GatewayReads {
         this.ahead = new FetchReadAhead(aheadMax, buffers, node.executor(), node.timer());
     }
 
-    /** See {@link LedPartitions#withMemory}. */
+    /** See {@link ServedPartitions#withMemory}. */
     <T> CompletableFuture<T> withMemory(
             RequestContext context,
             long bytesMax,

@@ -7,7 +7,7 @@ import io.holdfast.node.request.NodeContext;
 
 /** What Kafka's codec sees of its node: the calls of all gateways, and those that only Kafka needs. They check permissions too. Any thread. */
 public final class KafkaContext extends GatewayContext {
-    private final LedPartitions partitions;
+    private final ServedPartitions partitions;
     private final BatchWriter batches;
     private final GatewayGroups groups;
     private final GatewayGenerations generations;
@@ -20,7 +20,7 @@ public final class KafkaContext extends GatewayContext {
     public KafkaContext(
             GatewayContext common, NodeContext node, ConsumerGroupServices consumerGroups, BatchWriter batches) {
         super(common);
-        this.partitions = new LedPartitions(node, operations());
+        this.partitions = new ServedPartitions(node, operations());
         this.batches = batches;
         this.groups = new GatewayGroups(node.access(), catalog(), consumerGroups);
         this.generations = new GatewayGenerations(consumerGroups);
@@ -32,7 +32,7 @@ public final class KafkaContext extends GatewayContext {
     }
 
     /** The partitions that this node leads. */
-    public LedPartitions partitions() {
+    public ServedPartitions partitions() {
         return partitions;
     }
 

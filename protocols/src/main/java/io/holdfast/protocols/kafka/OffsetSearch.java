@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Finds offsets in a partition that this node leads, for one Kafka request of a caller who may see its topic. Each result includes all
+ * Finds offsets in a partition that this node serves, for one Kafka request of a caller who may see its topic. Each result includes all
  * committed records. Any thread.
  */
 public final class OffsetSearch {
@@ -56,7 +56,7 @@ public final class OffsetSearch {
         return lookup.apply(LATEST);
     }
 
-    /** See {@link LedPartition#recordsEnd}. */
+    /** See {@link ServedPartition#recordsEnd}. */
     public long recordsEnd(long before) {
         return replica.log().recordsEnd(before);
     }

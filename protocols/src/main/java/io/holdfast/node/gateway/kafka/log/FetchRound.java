@@ -2,9 +2,9 @@ package io.holdfast.node.gateway.kafka.log;
 
 import io.holdfast.node.gateway.kafka.wire.FetchedRecords;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
-import io.holdfast.protocols.kafka.LedPartition;
-import io.holdfast.protocols.kafka.LedTopic;
 import io.holdfast.protocols.kafka.ResponseMemory;
+import io.holdfast.protocols.kafka.ServedPartition;
+import io.holdfast.protocols.kafka.ServedTopic;
 import io.holdfast.protocols.kafka.StoredBatches;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ final class FetchRound {
     private boolean hasSomething;
 
     /** A partition that the client may read here. */
-    private record Part(LedPartition partition, FetchPartition asked, PartitionData answer) {}
+    private record Part(ServedPartition partition, FetchPartition asked, PartitionData answer) {}
 
     FetchRound(FetchRequestData request, LogEnd end, ResponseMemory memory) {
         this.request = request;
@@ -56,15 +56,15 @@ final class FetchRound {
     }
 
     /** @param topics finds a topic, or refuses it; returns null for an unknown id */
-    CompletableFuture<Void> read(Function<FetchTopic, @Nullable LedTopic> topics) {
+    CompletableFuture<Void> read(Function<FetchTopic, @Nullable ServedTopic> topics) {
         for (FetchTopic asked : request.topics()) {
             add(asked, topics);
         }
         return readFrom(0);
     }
 
-    private void add(FetchTopic asked, Function<FetchTopic, @Nullable LedTopic> topics) {
-        LedTopic topic = null;
+    private void add(FetchTopic asked, Function<FetchTopic, @Nullable ServedTopic> topics) {
+        ServedTopic topic = null;
         short error = KafkaErrors.UNKNOWN_TOPIC_ID;
         try {
             topic = topics.apply(asked);
@@ -91,12 +91,15 @@ final class FetchRound {
                         .setPartitions(answers));
     }
 
-    private void add(LedTopic topic, FetchPartition asked, PartitionData answer) {
+    private void add(ServedTopic topic, FetchPartition asked, PartitionData answer) {
         try {
-            LedPartition partition = topic.partition(asked.partition());
+            ServedPartition partition = topic.partition(asked.partition());
             if (KafkaEpochs.isAhead(
                     asked.currentLeaderEpoch(), partition.topic().leaderEpoch())) {
                 refuse(answer, KafkaErrors.UNKNOWN_LEADER_EPOCH);
+            } else if (partition.preferredNode(asked.fetchOffset()) != 0) {
+                addOffsets(partition, answer.setPreferredReadReplica(partition.preferredNode(asked.fetchOffset())));
+                hasSomething = true;
             } else {
                 parts.add(new Part(partition, asked, answer));
             }
@@ -155,7 +158,7 @@ final class FetchRound {
         }
     }
 
-    /** Whether a partition has records or an error for the client. */
+    /** Whether a partition has records, an error or another node for the client. */
     boolean hasSomething() {
         return hasSomething;
     }
@@ -187,7 +190,7 @@ final class FetchRound {
         return response;
     }
 
-    private void addOffsets(LedPartition partition, PartitionData answer) {
+    private void addOffsets(ServedPartition partition, PartitionData answer) {
         // The stable offset is read first, so that it is never above the high watermark.
         answer.setLastStableOffset(end.shown(partition.stableOffset(), partition::recordsEnd))
                 .setHighWatermark(end.shown(partition.highWatermark(), partition::recordsEnd))

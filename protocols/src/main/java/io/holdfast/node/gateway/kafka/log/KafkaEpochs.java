@@ -5,8 +5,8 @@ import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.protocols.kafka.LedPartitions;
 import io.holdfast.protocols.kafka.OffsetSearch;
+import io.holdfast.protocols.kafka.ServedPartitions;
 import io.holdfast.v1.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +20,9 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetFo
 
 /** Tells Kafka's consumers where a leader epoch ends: with the log, since a topic has only one. Any thread. */
 public final class KafkaEpochs {
-    private final LedPartitions partitions;
+    private final ServedPartitions partitions;
 
-    public KafkaEpochs(LedPartitions partitions) {
+    public KafkaEpochs(ServedPartitions partitions) {
         this.partitions = partitions;
     }
 
@@ -57,7 +57,7 @@ public final class KafkaEpochs {
                 .build();
         OffsetSearch search;
         try {
-            search = partitions.toSearch(context, partition, true);
+            search = partitions.toSearch(context, partition, true, false);
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -5,7 +5,7 @@ import io.holdfast.node.gateway.kafka.wire.FetchedRecords;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.kafka.KafkaContext;
-import io.holdfast.protocols.kafka.LedTopic;
+import io.holdfast.protocols.kafka.ServedTopic;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +15,7 @@ import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads records of partitions that this node leads. A fetch that finds nothing waits without a thread and without buffers until one of its
+ * Reads records of partitions that this node serves. A fetch that finds nothing waits without a thread and without buffers until one of its
  * partitions has something. Any thread.
  */
 public final class KafkaFetch {
@@ -64,14 +64,15 @@ public final class KafkaFetch {
         return gateway.partitions()
                 .withMemory(context, FetchRound.bytesMax(request), untilNanos - System.nanoTime(), memory -> {
                     FetchRound round = new FetchRound(request, end, memory);
-                    return round.read(asked -> topic(context, asked, version)).thenApply(ok -> round);
+                    return round.read(asked -> topic(context, asked, version, request.rackId()))
+                            .thenApply(ok -> round);
                 });
     }
 
-    private @Nullable LedTopic topic(RequestContext context, FetchTopic asked, short version) {
+    private @Nullable ServedTopic topic(RequestContext context, FetchTopic asked, short version, String rack) {
         return version >= TOPICS_HAVE_IDS
-                ? gateway.partitions().toRead(context, ids.topicId(asked.topicId()))
-                : gateway.partitions().toRead(context, asked.topic());
+                ? gateway.partitions().toRead(context, ids.topicId(asked.topicId()), rack)
+                : gateway.partitions().toRead(context, asked.topic(), rack);
     }
 
     private CompletableFuture<Void> untilReadable(FetchRound round, int waitMs) {

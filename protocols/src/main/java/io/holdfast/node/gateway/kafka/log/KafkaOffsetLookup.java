@@ -6,8 +6,8 @@ import io.holdfast.node.gateway.kafka.wire.ClientSoftware;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.protocols.kafka.LedPartitions;
 import io.holdfast.protocols.kafka.OffsetSearch;
+import io.holdfast.protocols.kafka.ServedPartitions;
 import io.holdfast.protocols.kafka.TimedOffset;
 import io.holdfast.v1.TopicPartition;
 import java.util.ArrayList;
@@ -22,19 +22,19 @@ import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
 
-/** Finds the first and the last offset of partitions that this node leads, and offsets by time. Any thread. */
+/** Finds the first and the last offset of partitions that this node serves, and offsets by time. Any thread. */
 public final class KafkaOffsetLookup {
     private static final short HAS_EPOCHS = 4;
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
     private static final long LARGEST_TIME = -3;
 
-    private final LedPartitions partitions;
+    private final ServedPartitions partitions;
 
     /** What holds for all partitions of a request. */
     private record Terms(short version, boolean uncommitted, LogEnd end) {}
 
-    public KafkaOffsetLookup(LedPartitions partitions) {
+    public KafkaOffsetLookup(ServedPartitions partitions) {
         this.partitions = partitions;
     }
 
@@ -72,7 +72,9 @@ public final class KafkaOffsetLookup {
             RequestContext context, TopicPartition partition, ListOffsetsPartition asked, Terms terms) {
         OffsetSearch search;
         try {
-            search = partitions.toSearch(context, partition, terms.uncommitted);
+            // librdkafka asks the follower from which it reads.
+            boolean onlyEnds = !isSearch(asked.timestamp()) && terms.end == LogEnd.BEHIND_GAP;
+            search = partitions.toSearch(context, partition, terms.uncommitted, onlyEnds);
         } catch (Refusal e) {
             return CompletableFuture.failedFuture(e);
         }

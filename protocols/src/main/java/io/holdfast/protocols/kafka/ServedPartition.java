@@ -7,14 +7,17 @@ import io.holdfast.node.log.Isolation;
 import io.holdfast.node.request.RequestContext;
 import java.util.concurrent.CompletableFuture;
 
-/** A partition that this node leads, for one Kafka request of a caller who may read it. Any thread. */
-public final class LedPartition {
+/** A partition that this node serves, for one Kafka request of a caller who may read it. Any thread. */
+public final class ServedPartition {
     private final RequestContext context;
     private final TopicView topic;
     private final PartitionReplica replica;
+    private final int preferredNode;
     private final GatewayReads reads;
 
-    LedPartition(RequestContext context, TopicView topic, PartitionReplica replica, GatewayReads reads) {
+    ServedPartition(
+            RequestContext context, TopicView topic, PartitionReplica replica, int preferredNode, GatewayReads reads) {
+        this.preferredNode = preferredNode;
         this.context = context;
         this.topic = topic;
         this.replica = replica;
@@ -23,6 +26,11 @@ public final class LedPartition {
 
     public TopicView topic() {
         return topic;
+    }
+
+    /** The node in the client's rack from which it should read this offset; 0 if it should stay. The leader answers an offset that is out of range. */
+    public int preferredNode(long offset) {
+        return preferredNode != 0 && offset >= startOffset() && offset <= highWatermark() ? preferredNode : 0;
     }
 
     /** The first offset that is not deleted. */

@@ -33,10 +33,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions that this node leads, for Kafka's clients, which find the leader themselves. Other replicas could be behind, and such
- * clients take that for lost records. Any thread.
+ * The partitions that this node serves to Kafka's clients, which choose the node themselves. It serves those that it leads. Other replicas
+ * could be behind, and such clients take that for lost records, so a follower serves only clients of its rack, and only while it is in sync
+ * (KIP-392). Any thread.
  */
-public final class LedPartitions {
+public final class ServedPartitions {
     private final ClusterState state;
     private final AccessControl access;
     private final GatewayOperations operations;
@@ -44,7 +45,7 @@ public final class LedPartitions {
     /** Runs one step of a search at a time, so that searches cannot take all threads for requests. */
     private final Executor searches;
 
-    LedPartitions(NodeContext node, GatewayOperations operations) {
+    ServedPartitions(NodeContext node, GatewayOperations operations) {
         this.state = node.state();
         this.access = node.access();
         this.operations = operations;
@@ -61,31 +62,42 @@ public final class LedPartitions {
         return reads.get().withMemory(context, bytesMax, waitNanos, run);
     }
 
-    /** @throws Refusal if the caller may not read the topic, or there is no such topic */
-    public LedTopic toRead(RequestContext context, String topic) {
+    /**
+     * @param clientRack empty if the client has none
+     * @throws Refusal if the caller may not read the topic, or there is no such topic
+     */
+    public ServedTopic toRead(RequestContext context, String topic, String clientRack) {
         access.check(context, "Read", Need.topic(Action.ACTION_CONSUME, topic));
         TopicRow row = state.topic(topic);
         context.client().consumers().read(topic);
-        return new LedTopic(context, new TopicView(row, state), partition -> led(row, partition), reads.get());
+        TopicView view = new TopicView(row, state);
+        boolean isNear = state.isInRack(clientRack);
+        return new ServedTopic(partition -> {
+            PartitionReplica replica = served(row, partition, isNear);
+            int preferred = isNear ? 0 : state.replicaInRack(replica.group().group(), clientRack);
+            return new ServedPartition(context, view, replica, preferred, reads.get());
+        });
     }
 
     /** The same for a topic that a request names by its id; null if there is none. */
-    public @Nullable LedTopic toRead(RequestContext context, long topicId) {
+    public @Nullable ServedTopic toRead(RequestContext context, long topicId, String clientRack) {
         TopicRow row = state.image().topic(topicId);
-        return row == null ? null : toRead(context, row.getName());
+        return row == null ? null : toRead(context, row.getName(), clientRack);
     }
 
     /**
      * @param uncommitted whether the search includes records of open transactions
-     * @throws Refusal if the caller may not see the topic, there is no such partition, or this node does not lead it
+     * @param onlyEnds whether the search needs nothing of this node's replica, which can then be a follower
+     * @throws Refusal if the caller may not see the topic, there is no such partition, or this node does not serve it
      */
-    public OffsetSearch toSearch(RequestContext context, TopicPartition partition, boolean uncommitted) {
+    public OffsetSearch toSearch(
+            RequestContext context, TopicPartition partition, boolean uncommitted, boolean onlyEnds) {
         access.check(context, "LookupOffsets", Need.topic(Action.ACTION_DESCRIBE, partition.getTopic()));
         TopicRow row = state.topic(partition.getTopic());
         return new OffsetSearch(
                 context,
                 new TopicView(row, state),
-                led(row, partition.getPartition()),
+                served(row, partition.getPartition(), onlyEnds),
                 at -> lookUp(context, partition, at, uncommitted),
                 searches);
     }
@@ -97,7 +109,7 @@ public final class LedPartitions {
      */
     public CompletableFuture<List<ProducerView>> producers(RequestContext context, TopicPartition partition) {
         access.check(context, "DescribeProducer", Need.topic(Action.ACTION_DESCRIBE, partition.getTopic()));
-        PartitionReplica replica = led(state.topic(partition.getTopic()), partition.getPartition());
+        PartitionReplica replica = served(state.topic(partition.getTopic()), partition.getPartition(), false);
         return replica.component(ReplicaProducers.class).all().thenApply(rows -> {
             Map<Long, ProducerView.Open> open = new HashMap<>();
             for (OpenTransaction one : replica.openTransactions()) {
@@ -116,10 +128,10 @@ public final class LedPartitions {
         });
     }
 
-    private PartitionReplica led(TopicRow topic, int partition) {
+    private PartitionReplica served(TopicRow topic, int partition, boolean mayFollow) {
         GroupId group = state.group(topic.getName(), partition);
         PartitionReplica replica = state.replica(group);
-        if (replica == null || !state.leads(replica)) {
+        if (replica == null || !(state.leads(replica) || (mayFollow && state.followsInSync(replica)))) {
             int leader = state.leader(group);
             throw Refusal.notLeader(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED, leader, state.apiAddress(leader));
         }
