@@ -13,7 +13,8 @@ node:
   data-dir: data
   # Name or address that clients and other nodes use to connect to this node.
   host: 127.0.0.1
-  # Rack or availability zone of the node. The cluster places the replicas of a partition in different racks. Empty: none.
+  # Rack or availability zone of the node. The cluster places the replicas of a partition in different racks, and clients with the
+  # same rack read from them. Empty: none.
   rack: ""
 
 listen:
@@ -271,24 +272,37 @@ security:
   # holdfast certificate create makes them. With certificates, the node encrypts connections and checks users and permissions.
   # Empty: it does neither. If such a node listens on more than a loopback address, replace this section by "security: insecure".
   certificates: ""
-  # accept: the node also accepts connections that are not encrypted, and lets their clients do everything. Use it only while
-  # you change a cluster to encrypted connections.
+  # What the node does with connections that are not encrypted. refuse: it closes them. login: their clients log in, and permissions
+  # are checked; only for nodes behind a mesh or a proxy that encrypts. accept: all clients may do everything; only while you change a
+  # cluster to encrypted connections.
   plaintext: refuse
-  # JSON Web Tokens of an identity provider, which clients send as "authorization: Bearer TOKEN".
+  # JSON Web Tokens of an identity provider. For each further provider, add a section here with the same keys. Its name has small letters
+  # and digits.
   tokens:
-    # File or https:// address with the public keys of the identity provider (a JWK set, RSA or ECDSA). Empty: the node accepts no
-    # tokens. The node reads the keys every minute, and when a token has an unknown key. If a token has a type, it must be JWT,
-    # at+jwt or JOSE.
+    # Where the public keys of the identity provider are (a JWK set, RSA or ECDSA). discover: the issuer's configuration of OpenID
+    # Connect names them, on the same server. Or a file, or an https:// address. http:// works only for this machine, or with
+    # security.plaintext: login. Empty: the node accepts no tokens of this issuer. The node reads the keys every minute, and when a
+    # token has an unknown key. It follows no redirects. Each further provider has the same keys with a name, such as
+    # security.tokens.k8s.keys, which is HOLDFAST_SECURITY_TOKENS_K8S_KEYS.
     keys: ""
     # Issuer that a token must have. It is required if keys is set.
     issuer: ""
-    # Audience that a token must have.
+    # PEM file with the authority that signs the TLS certificate of the provider. Empty: Java's trust store.
+    authority: ""
+    # Audience that a token must have. If a token has a type, it must be JWT, at+jwt or JOSE.
     audience: holdfast
-    # Claim with the name of the user. The user must exist. With email, the node refuses a token whose email_verified is false.
+    # Claim with the name of the user. With email, the node refuses a token whose email_verified is false.
     user-claim: sub
-    # Text that the node puts before the name from a token, such as "sso.". Without a prefix, the token of a subject named admin
-    # is the user admin.
+    # Text that the node puts before the names of users and roles from a token, such as "sso.". Without a prefix, the token of a subject
+    # named admin is the user admin. It is required with roles-claim, and with several providers.
     user-prefix: ""
+    # Claim with the groups of the user, such as groups or realm_access.roles. A login then creates its user, and gives it a role for
+    # each group that has permissions. Empty: you create the users.
+    roles-claim: ""
+    # The group in that claim whose members are administrators. Empty: no token makes an administrator.
+    administrator-role: ""
+    # For how long a token is still accepted after its expiry, and before its start. At most 10m.
+    clock-skew: 60s
 
 legacy:
   # Accept a record that a delayed exchange would get from its topic with a delay above 365 days, and cut the delay. Otherwise

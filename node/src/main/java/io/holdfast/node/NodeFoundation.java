@@ -179,7 +179,7 @@ final class NodeFoundation {
         } catch (IllegalArgumentException e) {
             throw new ConfigException("security.certificates: " + e.getMessage());
         }
-        return steps.started("tls", new NodeTls(files, config.security().acceptsPlaintext()));
+        return steps.started("tls", new NodeTls(files, !config.security().isEnforced()));
     }
 
     /** Encrypts connections to other nodes as soon as the metadata say that all of them accept it. Does nothing without certificates. */

@@ -2,7 +2,8 @@ package io.holdfast.node;
 
 import io.holdfast.internal.v1.UserRow;
 import io.holdfast.node.config.NodeConfig;
-import io.holdfast.node.config.NodeConfig.Tokens;
+import io.holdfast.node.config.NodeConfig.Plaintext;
+import io.holdfast.node.config.TokenIssuer;
 import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
@@ -11,19 +12,20 @@ import io.holdfast.node.security.AccessGuard;
 import io.holdfast.node.security.AuditEvents;
 import io.holdfast.node.security.AuditLog;
 import io.holdfast.node.security.Sessions;
-import io.holdfast.node.security.TokenVerifier;
+import io.holdfast.node.security.TokenLogins;
 import io.holdfast.node.security.UserAuthenticator;
 import io.holdfast.node.server.ApiServer;
 import io.holdfast.node.tls.NodeTls;
 import io.holdfast.record.WallClock;
 import java.io.Closeable;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Determines who calls the node, and what each user may do. All ports share it. */
 final class NodeSecurity implements Closeable {
     private final ClusterState state;
     private final AccessControl access;
-    private final @Nullable TokenVerifier tokens;
+    private final @Nullable TokenLogins tokens;
     private final @Nullable Sessions sessions;
     private final UserAuthenticator authenticator;
     private final AccessGuard guard;
@@ -39,10 +41,11 @@ final class NodeSecurity implements Closeable {
         boolean isEnforced = config.security().isEnforced();
         AuditLog audit = new AuditLog(isEnforced ? new AuditEvents(metadata, threads.requests, threads.timer) : null);
         access = new AccessControl(state, isEnforced, audit);
-        Tokens accepted = config.security().tokens();
-        tokens = accepted == null ? null : new TokenVerifier(accepted);
+        List<TokenIssuer> issuers = config.security().issuers();
+        tokens = issuers.isEmpty() ? null : new TokenLogins(issuers, state, metadata, WallClock::millis);
         sessions = tls == null ? null : new Sessions(state, tls.signatures(), WallClock::millis);
-        authenticator = new UserAuthenticator(state, tokens, sessions, WallClock::millis);
+        authenticator = new UserAuthenticator(
+                state, tokens, sessions, config.security().plaintext() == Plaintext.LOGIN, WallClock::millis);
 
         guard = new AccessGuard(access, state, threads.requests, threads.timer);
     }

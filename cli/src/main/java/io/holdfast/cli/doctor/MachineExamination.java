@@ -2,6 +2,8 @@ package io.holdfast.cli.doctor;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.holdfast.node.config.NodeConfig;
+import io.holdfast.node.config.TokenIssuer;
+import io.holdfast.node.security.KeySource;
 import io.holdfast.node.tls.CertificateFiles;
 import io.holdfast.node.tls.CertificateNames;
 import io.holdfast.node.tls.NodeCertificates;
@@ -56,6 +58,25 @@ final class MachineExamination {
         neighbours();
         files();
         certificates();
+        logins();
+    }
+
+    private void logins() {
+        if (config.security().plaintext() == NodeConfig.Plaintext.LOGIN) {
+            findings.warning(
+                    "security.plaintext is login, so passwords, tokens and records can reach this node without encryption",
+                    "let clients connect only through a mesh or a proxy that encrypts, or remove the setting");
+        }
+        for (TokenIssuer issuer : config.security().issuers()) {
+            try {
+                findings.fine("the issuer " + issuer.issuer() + " has "
+                        + KeySource.read(issuer).size() + " keys for tokens");
+            } catch (IOException e) {
+                findings.warning(
+                        "the node would accept no tokens of " + issuer.issuer() + ": " + e.getMessage(),
+                        "check the identity provider, and issuer, keys and authority in security.tokens");
+            }
+        }
     }
 
     private void certificates() {

@@ -48,6 +48,12 @@ final class UserCommands {
             context.refuse(MetadataResult.METADATA_RESULT_VERSION_MISMATCH);
             return image;
         }
+        if (!command.getUser().getIssuer().isEmpty()
+                && (existing == null || existing.getIssuer().isEmpty())
+                && !users.hasRoomForProviderUser()) {
+            context.refuse(Users.TOO_MANY_OF_PROVIDERS);
+            return image;
+        }
         UserRow user = command.getUser().toBuilder()
                 .setCreatedMs(existing == null ? context.nowMs() : existing.getCreatedMs())
                 .setVersion(context.index())
@@ -73,8 +79,9 @@ final class UserCommands {
                 return image;
             }
         }
-        Users changed = users.with(command.getGrantedList(), new HashSet<>(command.getRevokedList()));
-        if (changed.permissions().size() > PERMISSIONS_MAX) {
+        Users changed = users.with(command.getGrantedList(), new HashSet<>(command.getRevokedList()))
+                .withRoleSources(command.getRoleSourcesList());
+        if (Math.max(changed.permissions().size(), changed.roleSources().size()) > PERMISSIONS_MAX) {
             context.refuse("grant permissions to roles or for prefixes: the cluster has reached its limit of "
                     + PERMISSIONS_MAX);
             return image;

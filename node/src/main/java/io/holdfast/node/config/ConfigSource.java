@@ -27,18 +27,19 @@ public final class ConfigSource {
      */
     public static NodeConfig load(@Nullable Path file, Map<String, String> environment, List<String> flags) {
         Map<Setting, String> values = Setting.defaults();
+        IssuerSettings issuers = new IssuerSettings();
         if (file != null) {
-            SettingsFile.read(file).forEach((key, value) -> put(values, key, value, file.toString()));
+            SettingsFile.read(file).forEach((key, value) -> put(values, issuers, key, value, file.toString()));
         }
-        addEnvironment(values, environment);
+        addEnvironment(values, issuers, environment);
         for (String flag : flags) {
             int equals = flag.indexOf('=');
             if (equals < 1) {
                 throw new ConfigException("use --set key=value, not --set " + flag);
             }
-            put(values, flag.substring(0, equals), flag.substring(equals + 1), "--set");
+            put(values, issuers, flag.substring(0, equals), flag.substring(equals + 1), "--set");
         }
-        return NodeConfig.of(values);
+        return NodeConfig.of(values, issuers);
     }
 
     /**
@@ -60,7 +61,8 @@ public final class ConfigSource {
         return Arrays.stream(Setting.values()).map(Setting::environmentName).collect(Collectors.toSet());
     }
 
-    private static void addEnvironment(Map<Setting, String> values, Map<String, String> environment) {
+    private static void addEnvironment(
+            Map<Setting, String> values, IssuerSettings issuers, Map<String, String> environment) {
         environment.forEach((name, value) -> {
             if (!name.startsWith(ENVIRONMENT_PREFIX) || OtherVariables.include(name, value)) {
                 return;
@@ -71,16 +73,21 @@ public final class ConfigSource {
                     return;
                 }
             }
-            throw new ConfigException("unknown setting " + name + " in the environment: correct its name, or unset it");
+            if (!issuers.putVariable(name, value)) {
+                throw new ConfigException(
+                        "unknown setting " + name + " in the environment: correct its name, or unset it");
+            }
         });
     }
 
-    private static void put(Map<Setting, String> values, String key, String value, String where) {
+    private static void put(
+            Map<Setting, String> values, IssuerSettings issuers, String key, String value, String where) {
         Setting setting = Setting.ofKey(key);
-        if (setting == null) {
+        if (setting != null) {
+            values.put(setting, value);
+        } else if (!issuers.put(key, value)) {
             throw new ConfigException("unknown setting '" + key + "' in " + where + closest(key));
         }
-        values.put(setting, value);
     }
 
     private static String closest(String key) {

@@ -137,29 +137,34 @@ public record NodeConfig(
      * Whether connections are encrypted and users are authenticated.
      *
      * @param certificates folder of the node's certificates; if null, nothing is encrypted and every client has all permissions
-     * @param acceptsPlaintext whether to accept unencrypted connections too, whose clients have all permissions
-     * @param tokens null if the node accepts no tokens of an identity provider
+     * @param issuers the identity providers whose tokens the node accepts
      */
-    public record Security(
-            @Nullable Path certificates,
-            boolean acceptsPlaintext,
-            @Nullable Tokens tokens) {
-        /** Whether users and permissions are checked. */
+    public record Security(@Nullable Path certificates, Plaintext plaintext, List<TokenIssuer> issuers) {
+        /** Whether users and permissions are checked. The ports between nodes then accept only certificates of nodes. */
         public boolean isEnforced() {
-            return certificates != null && !acceptsPlaintext;
+            return certificates != null && plaintext != Plaintext.ACCEPT;
+        }
+
+        /** Whether the ports for clients accept connections that are not encrypted. */
+        public boolean acceptsPlaintext() {
+            return plaintext != Plaintext.REFUSE;
         }
     }
 
-    /**
-     * Determines which JSON Web Tokens identify users.
-     *
-     * @param keys the identity provider's public keys (a JWK set): a file, or an address that begins with {@code https://}
-     * @param userClaim claim that contains the user name
-     * @param userPrefix is put before that name
-     */
-    public record Tokens(String keys, String issuer, String audience, String userClaim, String userPrefix) {}
+    /** What a node does with connections that are not encrypted. */
+    public enum Plaintext {
+        REFUSE,
+        /** Their clients log in, because a mesh or a proxy encrypts for them. */
+        LOGIN,
+        /** All clients have all permissions. */
+        ACCEPT
+    }
 
     static NodeConfig of(Map<Setting, String> values) {
+        return of(values, new IssuerSettings());
+    }
+
+    static NodeConfig of(Map<Setting, String> values, IssuerSettings issuers) {
         SettingValues read = new SettingValues(values);
         int nodeId = read.integer(Setting.NODE_ID, 1, 1 << 20);
         Map<Integer, String> initial = initialNodes(read.text(Setting.CLUSTER_INITIAL_NODES));
@@ -255,7 +260,7 @@ public record NodeConfig(
                 LiveLimits.of(read),
                 TemporaryLimits.of(read),
                 read.parse(Setting.PUSH_ALLOWED_HOSTS, PushHosts::parse),
-                security(read, bindHost.isEmpty() ? host : bindHost),
+                security(read, issuers, bindHost.isEmpty() ? host : bindHost),
                 LegacyRules.of(read),
                 read.duration(Setting.SHUTDOWN_TIMEOUT),
                 Map.copyOf(values));
@@ -291,10 +296,11 @@ public record NodeConfig(
                 : PartitionEngine.PARTITION_ENGINE_SHARED;
     }
 
-    private static Security security(SettingValues read, String bindHost) {
+    private static Security security(SettingValues read, IssuerSettings issuers, String bindHost) {
         String mode = read.text(Setting.SECURITY);
         String certificates = read.text(Setting.SECURITY_CERTIFICATES);
-        String plaintext = read.choice(Setting.SECURITY_PLAINTEXT, "refuse", "accept");
+        Plaintext plaintext = Plaintext.valueOf(read.choice(Setting.SECURITY_PLAINTEXT, "refuse", "login", "accept")
+                .toUpperCase(Locale.ROOT));
         if (!mode.isEmpty() && !mode.equalsIgnoreCase("insecure")) {
             throw new ConfigException("security: the only value is 'insecure', not '" + mode + "'");
         }
@@ -302,7 +308,11 @@ public record NodeConfig(
             if (!mode.isEmpty()) {
                 throw new ConfigException("set either security: insecure or security.certificates, not both");
             }
-            return new Security(Path.of(certificates), plaintext.equals("accept"), tokens(read));
+            return new Security(Path.of(certificates), plaintext, issuers.issuers(read, plaintext == Plaintext.LOGIN));
+        }
+        if (plaintext == Plaintext.LOGIN) {
+            throw new ConfigException("set security.certificates: with security.plaintext: login, the nodes still need"
+                    + " them to know each other");
         }
         if (mode.isEmpty() && !isLoopback(bindHost)) {
             throw new ConfigException(
@@ -311,25 +321,7 @@ public record NodeConfig(
                             + ", where other machines can reach it. To give everyone all permissions instead, set"
                             + " security: insecure");
         }
-        return new Security(null, true, null);
-    }
-
-    private static @Nullable Tokens tokens(SettingValues read) {
-        String keys = read.text(Setting.SECURITY_TOKENS_KEYS);
-        if (keys.isEmpty()) {
-            return null;
-        }
-        Tokens tokens = new Tokens(
-                keys,
-                read.text(Setting.SECURITY_TOKENS_ISSUER),
-                read.text(Setting.SECURITY_TOKENS_AUDIENCE),
-                read.text(Setting.SECURITY_TOKENS_USER_CLAIM),
-                read.text(Setting.SECURITY_TOKENS_USER_PREFIX));
-        if (tokens.issuer.isEmpty() || tokens.audience.isEmpty() || tokens.userClaim.isEmpty()) {
-            throw new ConfigException(
-                    "set security.tokens.issuer, audience and user-claim, which determine the accepted tokens");
-        }
-        return tokens;
+        return new Security(null, Plaintext.ACCEPT, List.of());
     }
 
     /**

@@ -18,6 +18,8 @@ final class OtherVariables {
             "HOLDFAST_IMAGE",
             "HOLDFAST_JAVA_OPTS",
             "HOLDFAST_PASSWORD",
+            "HOLDFAST_PLAINTEXT_LOGIN",
+            "HOLDFAST_RACK",
             "HOLDFAST_USER");
 
     /** Kubernetes sets these for each service, and Docker for each linked container. They begin with its name, such as holdfast-nodes. */

@@ -88,6 +88,11 @@ public final class CommandConnection {
         /** Tells the client, if the protocol has a message for that. The connection closes a moment later in any case. */
         default void closedByOperator(String reason) {}
 
+        /** Tells the client, if the protocol has a message for that. The connection then closes. */
+        default void loginExpired(String reason) {
+            closedByOperator(reason);
+        }
+
         void closed();
     }
 
@@ -107,7 +112,7 @@ public final class CommandConnection {
             Executor executor) {
         this.socket = socket;
         this.channel = socket.channel();
-        this.login = new ConnectionLogin(socket, logins);
+        this.login = new ConnectionLogin(socket, logins, this::loginExpired);
         this.executor = executor;
         Events events = new Events();
         this.frames = new IncomingFrames(socket, events);
@@ -130,6 +135,13 @@ public final class CommandConnection {
     void open() {
         login.startDeadline(protocol::loginTimedOut);
         protocol.opened();
+    }
+
+    private void loginExpired(String reason) {
+        execute(() -> {
+            protocol.loginExpired(reason);
+            close();
+        });
     }
 
     /** Any thread. */

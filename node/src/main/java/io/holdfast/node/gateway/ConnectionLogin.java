@@ -1,20 +1,27 @@
 package io.holdfast.node.gateway;
 
+import com.google.common.primitives.Longs;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Caller;
+import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Principal;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.ErrorReason;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.security.sasl.SaslException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user of a connection whose client logs in once. Until then, the client is known by its certificate, or anonymous. A login that fails
+ * The user of a connection whose client logs in once. Until then, the client is known by its certificate, or anonymous. The connection
+ * ends when its login expires, unless the same user has logged in again. A login that fails
  * throws a {@link Refusal}: UNAUTHENTICATED if the credentials are wrong, another reason if the client may succeed later. Any thread.
  */
 public final class ConnectionLogin {
@@ -26,7 +33,10 @@ public final class ConnectionLogin {
 
     private final ClientSocket socket;
     private final Logins logins;
+    private final Consumer<String> onExpiry;
     private volatile @Nullable Caller caller;
+    /** Guarded by this object. */
+    private @Nullable Future<?> expiry;
 
     /** Checks the client's last message of SCRAM, and returns the server's. */
     @FunctionalInterface
@@ -35,9 +45,12 @@ public final class ConnectionLogin {
         byte[] check() throws SaslException;
     }
 
-    ConnectionLogin(ClientSocket socket, Logins logins) {
+    /** @param onExpiry closes the connection, with a reason for the client. On the event loop */
+    ConnectionLogin(ClientSocket socket, Logins logins, Consumer<String> onExpiry) {
         this.socket = socket;
         this.logins = logins;
+        this.onExpiry = onExpiry;
+        socket.closed().thenRun(this::scheduleExpiry);
     }
 
     /** @param close runs on the event loop if the client is not known in time */
@@ -56,33 +69,50 @@ public final class ConnectionLogin {
         return logins.areRequired();
     }
 
-    /** @param authorization as in HTTP: {@link Logins#basic}, or {@code Bearer} and an API key or a token */
-    public void by(String authorization) {
-        become(logins.identify(socket, authorization));
+    /**
+     * Checks credentials on the calling thread, which must be no event loop. Further attempts run on the executor.
+     *
+     * @param authorization as in HTTP: {@link Logins#basic}, or {@code Bearer} and an API key or a token
+     */
+    public CompletableFuture<Void> by(String authorization, Executor executor) {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        attempt(authorization, executor, refusal -> FutureFailures.completeOrFail(result, null, refusal));
+        return result;
+    }
+
+    /** The time until the login expires, from 1 ms to 24 days, so that no timer overflows; null if it does not expire. */
+    public @Nullable Duration lifetime() {
+        Caller known = caller;
+        return known == null || known.expiresMs() == Caller.NEVER || !isRequired()
+                ? null
+                : Duration.ofMillis(
+                        Longs.constrainToRange(known.expiresMs() - WallClock.millis(), 1, Integer.MAX_VALUE));
     }
 
     /** See {@link CommandConnection#logIn}. The result comes on the executor. */
     void checkAsync(@Nullable String authorization, Executor executor, CommandConnection.LoginResult then) {
+        executor.execute(() -> attempt(authorization, executor, then));
+    }
+
+    private void attempt(@Nullable String authorization, Executor executor, CommandConnection.LoginResult then) {
         Channel channel = socket.channel();
-        executor.execute(() -> {
-            try {
-                if (authorization != null) {
-                    by(authorization);
-                }
-                check();
-                then.accept(null);
-            } catch (Refusal e) {
-                Duration retry = e.reason() == ErrorReason.ERROR_REASON_OVERLOADED ? e.retryAfter() : null;
-                if (retry != null && retry.compareTo(RETRY_MAX) <= 0 && channel.isActive()) {
-                    Runnable again = () -> checkAsync(authorization, executor, then);
-                    channel.eventLoop().schedule(again, retry.toNanos(), TimeUnit.NANOSECONDS);
-                } else {
-                    then.accept(e);
-                }
-            } catch (RuntimeException e) {
-                channel.pipeline().fireExceptionCaught(e);
+        try {
+            if (authorization != null) {
+                become(logins.identify(socket, authorization));
             }
-        });
+            check();
+        } catch (RuntimeException e) {
+            Refusal refusal = Errors.refusal(e);
+            Duration retry = refusal.reason() == ErrorReason.ERROR_REASON_OVERLOADED ? refusal.retryAfter() : null;
+            if (retry != null && retry.compareTo(RETRY_MAX) <= 0 && channel.isActive()) {
+                Runnable again = () -> checkAsync(authorization, executor, then);
+                channel.eventLoop().schedule(again, retry.toNanos(), TimeUnit.NANOSECONDS);
+            } else {
+                then.accept(refusal);
+            }
+            return;
+        }
+        then.accept(null);
     }
 
     /**
@@ -129,6 +159,25 @@ public final class ConnectionLogin {
         }
         socket.usedBy(found.principal());
         caller = found;
+        scheduleExpiry();
+    }
+
+    private synchronized void scheduleExpiry() {
+        if (expiry != null) {
+            expiry.cancel(false);
+        }
+        Duration left = lifetime();
+        expiry = left == null || socket.closed().isDone()
+                ? null
+                : socket.channel().eventLoop().schedule(this::expire, left.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void expire() {
+        if (WallClock.millis() < caller().expiresMs()) {
+            scheduleExpiry();
+        } else {
+            onExpiry.accept("connect again with new credentials: the token or key has expired");
+        }
     }
 
     /** @throws Refusal if the user of the client's certificate has too many connections */

@@ -90,7 +90,8 @@ public final class GatewayConnection {
 
         this.socket = socket;
         this.channel = socket.channel();
-        this.login = new ConnectionLogin(socket, logins);
+        this.login =
+                new ConnectionLogin(socket, logins, reason -> socket.channel().close());
         this.rates = rates;
         this.inOrder = new SerialExecutor(executor);
         this.sendSoon = ThreadPools.coalescing(task -> ThreadPools.tryExecute(channel.eventLoop(), task), this::send);

@@ -88,12 +88,17 @@ public final class Logins {
         return authenticator.authenticate(socket.address(), authorization, socket.tls());
     }
 
+    /** Whether {@link #identify} looks at the credentials of this client. */
+    public boolean checksCredentials(ClientSocket socket) {
+        return authenticator.checksCredentials(socket.tls());
+    }
+
     /** Whether {@link #identify} can take milliseconds, for a password that the node does not remember. */
     public boolean mustHash(String authorization) {
         return authenticator.mustHash(authorization);
     }
 
-    /** Whether {@link #identify} can wait for the keys of an identity provider. */
+    /** Whether {@link #identify} can wait for the keys of an identity provider, or for the roles of its user. */
     public boolean mayAskProvider(String authorization) {
         return authenticator.mayAskProvider(authorization);
     }

@@ -7,11 +7,13 @@ import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.metadata.Users;
 import io.holdfast.internal.v1.UserRow;
 import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Permission;
 import io.holdfast.v1.QueueDeclaration;
 import io.holdfast.v1.ResourceType;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -165,6 +167,14 @@ public final class AccessControl {
                     "create user '" + principal.name() + "' first: it does not exist");
         }
         if (!caller.isProven().getAsBoolean()) {
+            if (WallClock.millis() >= caller.expiresMs()) {
+                // All clients repeat such a call. They send a new token if they have one, and are refused otherwise.
+                throw Refusal.later(
+                        ErrorReason.ERROR_REASON_UNAVAILABLE,
+                        "call again with new credentials: the token or key of user '" + principal.name()
+                                + "' has expired",
+                        Duration.ZERO);
+            }
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_UNAUTHENTICATED,
                     "send new credentials: the password or key of user '" + principal.name()

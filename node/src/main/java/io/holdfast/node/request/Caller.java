@@ -8,10 +8,17 @@ import java.util.function.BooleanSupplier;
  * The sender of a request, with the credentials that prove who it is.
  *
  * @param isProven false as soon as the credentials are deleted or changed, or have expired. Any thread; does not block
+ * @param expiresMs when the token or API key expires
  */
-public record Caller(Principal principal, BooleanSupplier isProven) {
+public record Caller(Principal principal, BooleanSupplier isProven, long expiresMs) {
+    public static final long NEVER = Long.MAX_VALUE;
+
     /** A client without credentials. */
     public static final Caller ANONYMOUS = proven(Principal.ANONYMOUS);
+
+    public Caller(Principal principal, BooleanSupplier isProven) {
+        this(principal, isProven, NEVER);
+    }
 
     /** A caller whose proof lasts, such as another node, or the certificate of a connection. */
     public static Caller proven(Principal principal) {

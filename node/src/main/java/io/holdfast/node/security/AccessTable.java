@@ -368,6 +368,11 @@ final class AccessTable {
         put(SecurityServiceGrpc.getGrantPermissionsMethod(), cluster(ACTION_ALTER));
         put(SecurityServiceGrpc.getRevokePermissionsMethod(), cluster(ACTION_ALTER));
         put(SecurityServiceGrpc.getListPermissionsMethod(), cluster(ACTION_ALTER));
+        put(SecurityServiceGrpc.getImportGranteeMethod(), cluster(ACTION_ALTER));
+        // The operation checks the others without an audit line, because mirrors call it all the time.
+        put(
+                SecurityServiceGrpc.getExportGranteesMethod(),
+                one -> one.getWithSecrets() ? List.of(Need.cluster(ACTION_ALTER)) : List.of());
         // All users may ask about themselves.
         put(
                 SecurityServiceGrpc.getCheckPermissionMethod(),

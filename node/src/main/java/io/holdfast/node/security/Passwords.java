@@ -99,6 +99,14 @@ public final class Passwords {
                 .build();
     }
 
+    /** Whether they have the form that this class stores. With others, a login could fail or take minutes. */
+    static boolean areStored(List<ScramCredential> credentials) {
+        return credentials.size() <= 2
+                && credentials.stream()
+                        .allMatch(one -> one.getIterations() == ITERATIONS
+                                && !one.getSalt().isEmpty());
+    }
+
     static ByteString newSecret() {
         byte[] secret = new byte[SECRET_BYTES];
         RANDOM.nextBytes(secret);

@@ -73,7 +73,7 @@ final class PermissionOperations {
     }
 
     /** Completes when all available nodes know the change. */
-    private CompletableFuture<Void> submit(RequestContext context, ChangePermissionsCommand change) {
+    CompletableFuture<Void> submit(RequestContext context, ChangePermissionsCommand change) {
         if (change.getGrantedCount() + change.getRevokedCount() > PERMISSIONS_AT_ONCE_MAX) {
             throw Refusal.invalid("change at most " + PERMISSIONS_AT_ONCE_MAX + " permissions at a time");
         }

@@ -1,27 +1,28 @@
 package io.holdfast.node.security;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.nimbusds.jose.jwk.JWKSet;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.ThreadPools;
-import io.holdfast.text.TextFile;
+import io.holdfast.node.config.TokenIssuer;
 import io.holdfast.v1.ErrorReason;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.URI;
-import java.nio.file.Path;
-import java.text.ParseException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The public keys of an identity provider. Reads them every minute, and when a token has another key (OpenID Connect Core, 10.1.1).
- * Thread-safe.
+ * Keeps them while the provider does not answer. Thread-safe.
  */
 final class ProviderKeys implements Closeable {
     /** Anybody can send tokens with unknown keys. They cause at most one read in this time. */
@@ -29,69 +30,90 @@ final class ProviderKeys implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProviderKeys.class);
     private static final long REFRESH_SECONDS = 60;
-    private static final int FETCH_MS = 5_000;
-    private static final int BYTES_MAX = 1 << 20;
-    private static final int FILE_MEBIBYTES_MAX = 4;
-    /** The thread of the caller also serves other connections. */
-    private static final Duration WAIT = Duration.ofMillis(250);
+    private static final int MISSED_KEPT = 1_000;
+    private static final String READING = "reads the keys of the identity provider";
 
-    private final String from;
+    private final TokenIssuer settings;
     private final LongSupplier nanos;
+    private final LoginWait wait;
     private final ScheduledExecutorService reader =
             Executors.newSingleThreadScheduledExecutor(ThreadPools.daemons("token-keys"));
-    private volatile JWKSet keys = new JWKSet();
-    private CompletableFuture<Void> asked = CompletableFuture.completedFuture(null);
-    private long askedAt;
+    private final CompletableFuture<Boolean> first;
+    /** The number of reads when a key was first missed, by the hash of its id. */
+    private final Cache<Integer, Long> missed =
+            CacheBuilder.newBuilder().maximumSize(MISSED_KEPT).build();
 
-    /** @param from a file, or an address that begins with {@code https://} */
-    ProviderKeys(String from, LongSupplier nanos) {
-        this.from = from;
+    private volatile JWKSet keys = new JWKSet();
+    // Guarded by this object. Only for the reads that tokens cause.
+    private CompletableFuture<Boolean> asked = CompletableFuture.completedFuture(true);
+    private long askedAt;
+    private long reads;
+
+    ProviderKeys(TokenIssuer settings, LongSupplier nanos, LoginWait wait) {
+        this.settings = settings;
         this.nanos = nanos;
+        this.wait = wait;
         this.askedAt = nanos.getAsLong() - BETWEEN_READS.toNanos();
-        read();
+        first = CompletableFuture.supplyAsync(this::read, reader);
         reader.scheduleWithFixedDelay(this::read, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
     }
 
-    private void read() {
+    private boolean read() {
         try {
-            keys = from.startsWith("https://")
-                    ? JWKSet.load(URI.create(from).toURL(), FETCH_MS, FETCH_MS, BYTES_MAX)
-                    : JWKSet.parse(TextFile.read(Path.of(from), FILE_MEBIBYTES_MAX));
-        } catch (IOException | ParseException | RuntimeException e) {
-            LOG.warn("the node keeps {} old keys for tokens: cannot read {}: {}", keys.size(), from, e.toString());
+            JWKSet found = KeySource.read(settings);
+            if (!found.equals(keys)) {
+                keys = found;
+                LOG.info("the issuer {} has {} keys for tokens", settings.issuer(), found.size());
+            }
+            return true;
+        } catch (IOException e) {
+            LOG.warn("the node keeps {} old keys for tokens: {}", keys.size(), e.getMessage());
+            return false;
         }
     }
 
+    /**
+     * The same object until the keys change.
+     *
+     * @throws Refusal OVERLOADED if the first read has not ended
+     */
     JWKSet current() {
+        wait.await(first, READING);
         return keys;
     }
 
     /**
-     * Reads the keys again, unless a token has just caused that.
+     * For a token whose signature fits no key. Reads the keys again, unless a token has just caused that. Clients give up after a refused
+     * login, so an unknown key counts as wrong only after a read that began later than its first token.
      *
-     * @throws Refusal OVERLOADED while the provider has not answered
+     * @throws Refusal OVERLOADED until that read has ended, UNAVAILABLE if it has failed
      */
-    void readForUnknownKey() {
-        CompletableFuture<Void> reading;
-        boolean starts;
+    void readFor(@Nullable String keyId) {
+        CompletableFuture<Boolean> reading;
+        boolean isLater;
         synchronized (this) {
-            starts = asked.isDone() && nanos.getAsLong() - askedAt >= BETWEEN_READS.toNanos();
-            if (starts) {
+            long before = missed.asMap().computeIfAbsent(Objects.hashCode(keyId), hash -> reads);
+            if (asked.isDone() && nanos.getAsLong() - askedAt >= BETWEEN_READS.toNanos()) {
                 askedAt = nanos.getAsLong();
-                asked = CompletableFuture.runAsync(this::read, reader);
+                asked = CompletableFuture.supplyAsync(this::read, reader);
+                reads++;
             }
             reading = asked;
+            isLater = reads > before;
         }
-        if (starts) {
-            reading.copy()
-                    .completeOnTimeout(null, WAIT.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
+        wait.await(reading, READING);
+        if (keyId != null && keys.getKeyByKeyId(keyId) != null) {
+            return;
         }
-        if (!reading.isDone()) {
+        if (!reading.join()) {
             throw Refusal.later(
-                    ErrorReason.ERROR_REASON_OVERLOADED,
-                    "try again in a moment: the node reads the keys of the identity provider",
-                    WAIT);
+                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+                    "try again later: the token has an unknown key, and the node cannot read the keys of the identity"
+                            + " provider. Its log says why",
+                    BETWEEN_READS);
+        }
+        if (!isLater) {
+            throw LoginWait.later(READING);
         }
     }
 

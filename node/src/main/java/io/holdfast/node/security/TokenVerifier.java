@@ -1,9 +1,9 @@
 package io.holdfast.node.security;
 
-import com.google.common.base.CharMatcher;
-import com.google.common.util.concurrent.RateLimiter;
+import com.google.common.math.LongMath;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.source.JWKSource;
 import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
@@ -11,31 +11,25 @@ import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.proc.BadJWTException;
-import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
-import io.holdfast.node.config.NodeConfig.Tokens;
-import io.holdfast.record.Truncation;
+import io.holdfast.node.config.TokenIssuer;
 import java.io.Closeable;
 import java.text.ParseException;
+import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks JSON Web Tokens (RFC 7519) that an identity provider has signed: its signature by one of the provider's public keys, issuer,
  * audience and expiry. Thread-safe.
  */
-public final class TokenVerifier implements Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger(TokenVerifier.class);
+final class TokenVerifier implements Closeable {
     private static final String GOOGLE = "https://accounts.google.com";
     /** Of access and ID tokens (RFC 7519, RFC 9068). Providers sign other types too, such as logout+jwt, which are no logins. */
     private static final Pattern TYPES =
             Pattern.compile("(application/)?(jwt|at\\+jwt|jose)", Pattern.CASE_INSENSITIVE);
-    /** The clock of the provider may be ahead of this node's. */
-    private static final long CLOCKS_APART_MS = 1000L * DefaultJWTClaimsVerifier.DEFAULT_MAX_CLOCK_SKEW_SECONDS;
 
     /** Signed with a private key. Without {@code none}, and without those whose secret the node would share with the provider. */
     private static final Set<JWSAlgorithm> ALGORITHMS = Set.of(
@@ -49,18 +43,16 @@ public final class TokenVerifier implements Closeable {
             JWSAlgorithm.ES384,
             JWSAlgorithm.ES512);
 
-    private final Tokens settings;
+    private final TokenIssuer settings;
     private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
     private final ProviderKeys keys;
-    private final RateLimiter logged = RateLimiter.create(0.1);
+    private final LongSupplier clock;
 
-    public TokenVerifier(Tokens settings) {
-        this(settings, System::nanoTime);
-    }
-
-    TokenVerifier(Tokens settings, LongSupplier nanos) {
+    /** @param clock milliseconds since 1970 */
+    TokenVerifier(TokenIssuer settings, LongSupplier clock, LongSupplier nanos, LoginWait wait) {
         this.settings = settings;
-        this.keys = new ProviderKeys(settings.keys(), nanos);
+        this.clock = clock;
+        this.keys = new ProviderKeys(settings, nanos, wait);
         JWKSource<SecurityContext> source = (selector, context) -> selector.select(keys.current());
         processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, source));
         processor.setJWSTypeVerifier((type, context) -> {
@@ -68,57 +60,95 @@ public final class TokenVerifier implements Closeable {
                 throw new BadJWTException("its type is not that of an access token");
             }
         });
-        processor.setJWTClaimsSetVerifier(
-                new DefaultJWTClaimsVerifier<>(settings.audience(), null, Set.of("exp", settings.userClaim())));
+        processor.setJWTClaimsSetVerifier((claims, context) -> checkUse(claims));
     }
 
-    /** The user that a token was issued for, and until when the token is valid. */
-    record Holder(String user, long expiresMs) {}
+    boolean isIssuer(@Nullable String issuer) {
+        // Google documents both forms of its name.
+        return settings.issuer().equals(issuer)
+                || (settings.issuer().equals(GOOGLE) && GOOGLE.equals("https://" + issuer));
+    }
 
     /**
-     * Null if the token is not valid.
+     * For a token of this issuer.
      *
-     * @throws io.holdfast.consensus.Refusal OVERLOADED if the token has an unknown key, and the provider is slow
+     * @throws io.holdfast.consensus.Refusal if the token has an unknown key, and the provider has not answered
      */
-    @Nullable
-    Holder holderOf(String token) {
-        try {
-            JWTClaimsSet claims = verified(SignedJWT.parse(token));
-            String user = claims.getStringClaim(settings.userClaim());
-            if (user == null || user.isEmpty()) {
-                throw new BadJWTException("it names no user");
-            }
-            // With some providers, people can enter any address.
-            if (settings.userClaim().equals("email")
-                    && String.valueOf(claims.getClaim("email_verified")).equals("false")) {
-                throw new BadJWTException("its email address is not verified");
-            }
-            return new Holder(
-                    settings.userPrefix() + user, claims.getExpirationTime().getTime() + CLOCKS_APART_MS);
-        } catch (ParseException | BadJOSEException | JOSEException e) {
-            if (logged.tryAcquire()) {
-                String cause = CharMatcher.javaIsoControl().removeFrom(String.valueOf(e.getMessage()));
-                LOG.info("refused a token: {}", Truncation.abbreviate(cause, 200));
-            }
-            return null;
+    VerifiedToken verify(SignedJWT token) throws ParseException, BadJOSEException, JOSEException {
+        if (!ALGORITHMS.contains(token.getHeader().getAlgorithm())) {
+            throw new BadJWTException("it is not signed with RSA or ECDSA");
         }
+        JWKSet used = keys.current();
+        JWTClaimsSet claims = signedClaims(token);
+        String user = claims.getStringClaim(settings.userClaim());
+        if (user == null || user.isEmpty()) {
+            throw new BadJWTException("it names no user in the claim " + settings.userClaim());
+        }
+        // With some providers, people can enter any address.
+        if (settings.userClaim().equals("email")
+                && String.valueOf(claims.getClaim("email_verified")).equals("false")) {
+            throw new BadJWTException("its email address is not verified");
+        }
+        boolean hasRoles = !settings.rolesClaim().isEmpty();
+        return new VerifiedToken(
+                settings,
+                used,
+                settings.userPrefix() + user,
+                hasRoles ? ClaimedRoles.read(claims, settings.rolesClaim()) : List.of(),
+                hasRoles ? issuedMs(claims) : 0,
+                expiresMs(claims));
     }
 
-    private JWTClaimsSet verified(SignedJWT token) throws ParseException, BadJOSEException, JOSEException {
-        String issuer = token.getJWTClaimsSet().getIssuer();
-        // Google documents both forms of its name.
-        if (!settings.issuer().equals(issuer)
-                && !(settings.issuer().equals(GOOGLE) && GOOGLE.equals("https://" + issuer))) {
-            throw new BadJWTException("its issuer is not " + settings.issuer() + " but " + issuer);
-        }
+    /** False if it has expired, or if the provider may have withdrawn its key. */
+    boolean isStillValid(VerifiedToken token) {
+        return token.keys() == keys.current() && clock.getAsLong() < token.expiresMs();
+    }
+
+    private JWTClaimsSet signedClaims(SignedJWT token) throws BadJOSEException, JOSEException {
         try {
             return processor.process(token, null);
         } catch (BadJWTException wrongClaims) {
             throw wrongClaims;
         } catch (BadJOSEException unknownKey) {
-            keys.readForUnknownKey();
+            keys.readFor(token.getHeader().getKeyID());
             return processor.process(token, null);
         }
+    }
+
+    private void checkUse(JWTClaimsSet claims) throws BadJWTException {
+        if (!claims.getAudience().contains(settings.audience())) {
+            throw new BadJWTException(
+                    "its audience must include " + settings.audience() + ", and is " + claims.getAudience());
+        }
+        if (claims.getExpirationTime() == null) {
+            throw new BadJWTException("it has no expiry");
+        }
+        if (clock.getAsLong() >= expiresMs(claims)) {
+            throw new BadJWTException(
+                    "it was valid until " + claims.getExpirationTime().toInstant());
+        }
+        if (claims.getNotBeforeTime() != null
+                && isFuture(claims.getNotBeforeTime().getTime())) {
+            throw new BadJWTException(
+                    "it is valid only from " + claims.getNotBeforeTime().toInstant());
+        }
+    }
+
+    private long expiresMs(JWTClaimsSet claims) {
+        return LongMath.saturatedAdd(
+                claims.getExpirationTime().getTime(), settings.clockSkew().toMillis());
+    }
+
+    /** The roles of a token from the future would outlast those of all later tokens. */
+    private long issuedMs(JWTClaimsSet claims) throws BadJWTException {
+        if (claims.getIssueTime() == null || isFuture(claims.getIssueTime().getTime())) {
+            throw new BadJWTException("its claim iat is missing, or in the future");
+        }
+        return claims.getIssueTime().getTime();
+    }
+
+    private boolean isFuture(long ms) {
+        return ms > clock.getAsLong() + settings.clockSkew().toMillis();
     }
 
     @Override

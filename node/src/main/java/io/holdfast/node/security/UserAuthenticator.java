@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies clients by a password ({@code authorization: Basic}), an API key or a token of an identity provider
- * ({@code authorization: Bearer}), or else by their certificate. Credentials are accepted only on encrypted connections. Any thread.
+ * ({@code authorization: Bearer}), or else by their certificate. Any thread.
  */
 public final class UserAuthenticator implements Authenticator {
     private static final String BASIC = "Basic ";
@@ -42,8 +42,9 @@ public final class UserAuthenticator implements Authenticator {
     private static final Duration CHECK_AGAIN = Duration.ofMillis(100);
 
     private final ClusterState state;
-    private final @Nullable TokenVerifier tokens;
+    private final @Nullable TokenLogins tokens;
     private final @Nullable Sessions sessions;
+    private final boolean acceptsPlaintext;
     private final LongSupplier clock;
     private final WrongPasswords wrongPasswords;
     private final Semaphore checks = new Semaphore(CHECKS_MAX);
@@ -64,13 +65,19 @@ public final class UserAuthenticator implements Authenticator {
     /**
      * @param tokens null to refuse the tokens of identity providers
      * @param sessions null if connections are not encrypted
+     * @param acceptsPlaintext whether credentials also count on connections that are not encrypted
      * @param clock milliseconds since 1970
      */
     public UserAuthenticator(
-            ClusterState state, @Nullable TokenVerifier tokens, @Nullable Sessions sessions, LongSupplier clock) {
+            ClusterState state,
+            @Nullable TokenLogins tokens,
+            @Nullable Sessions sessions,
+            boolean acceptsPlaintext,
+            LongSupplier clock) {
         this.state = state;
         this.tokens = tokens;
         this.sessions = sessions;
+        this.acceptsPlaintext = acceptsPlaintext;
         this.clock = clock;
         this.wrongPasswords = new WrongPasswords(clock);
     }
@@ -92,11 +99,8 @@ public final class UserAuthenticator implements Authenticator {
 
     @Override
     public Caller authenticate(String from, @Nullable String authorization, @Nullable SSLSession tls) {
-        if (tls == null) {
-            return Caller.ANONYMOUS;
-        }
-        if (authorization == null) {
-            return Caller.proven(byCertificate(tls));
+        if (authorization == null || !checksCredentials(tls)) {
+            return tls == null ? Caller.ANONYMOUS : Caller.proven(byCertificate(tls));
         }
         if (hasScheme(authorization, BASIC)) {
             return byPassword(from, authorization);
@@ -105,18 +109,26 @@ public final class UserAuthenticator implements Authenticator {
             String secret = bearerOf(authorization);
             ApiKeys.Match match = findKey(secret);
             if (match != null) {
-                return new Caller(Principal.ofUser(match.user().getName()), () -> findKey(secret) != null);
+                long expiresMs = match.key().getExpiresMs();
+                return new Caller(
+                        Principal.ofUser(match.user().getName()),
+                        () -> findKey(secret) != null,
+                        expiresMs == 0 ? Caller.NEVER : expiresMs);
             }
             if (sessions != null && secret.startsWith(Sessions.PREFIX)) {
                 return bySession(sessions, secret);
             }
-            TokenVerifier.Holder holder = byToken(secret);
-            if (holder != null) {
-                return new Caller(Principal.ofUser(holder.user()), () -> clock.getAsLong() < holder.expiresMs());
+            if (tokens != null && !secret.startsWith(ApiKeys.PREFIX)) {
+                return tokens.logIn(secret);
             }
             throw wrong("the API key or token is wrong, or has expired");
         }
         throw wrong("the authorization must begin with 'Basic ' or 'Bearer '");
+    }
+
+    /** @param tls null if the connection is not encrypted */
+    public boolean checksCredentials(@Nullable SSLSession tls) {
+        return tls != null || acceptsPlaintext;
     }
 
     public boolean mustHash(String authorization) {
@@ -151,11 +163,6 @@ public final class UserAuthenticator implements Authenticator {
             throw Refusal.of(ErrorReason.ERROR_REASON_UNAUTHENTICATED, "log in again: the session has ended");
         }
         return new Caller(Principal.ofUser(user), () -> sessions.userOf(token) != null);
-    }
-
-    /** Null if the token is not valid. */
-    private TokenVerifier.@Nullable Holder byToken(String token) {
-        return tokens == null || token.startsWith(ApiKeys.PREFIX) ? null : tokens.holderOf(token);
     }
 
     private Refusal wrong(String why) {

@@ -20,7 +20,8 @@ import java.util.regex.Pattern;
  * permissions. Any thread.
  */
 public final class UserChanges {
-    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._@-]{1,100}");
+    /** Also the groups of identity providers: see {@link ClaimedRoles}. */
+    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._@:|/+=#'~%-]{1,255}");
     /** Also the subjects of identity providers. Without the characters that end a cookie, separate a list or are a wildcard. */
     private static final Pattern USER_NAME = Pattern.compile("[a-zA-Z0-9._@:|/+=#'~-]{1,255}");
 
@@ -34,7 +35,7 @@ public final class UserChanges {
 
     static void checkRole(String name) {
         if (!NAME.matcher(name).matches()) {
-            throw Refusal.invalid("name a role with 1 to 100 characters of a-z A-Z 0-9 . _ - @");
+            throw Refusal.invalid("name a role with 1 to 255 characters of a-z A-Z 0-9 . _ - @ : | / + = # ' ~ %");
         }
     }
 
@@ -48,6 +49,10 @@ public final class UserChanges {
     }
 
     private static void checkStorable(UserRow user) {
+        if (!user.getIssuer().isEmpty() && user.getCredentialsCount() + user.getApiKeysCount() > 0) {
+            throw Refusal.invalid("use a token of " + user.getIssuer() + ": its user '" + user.getName()
+                    + "' cannot have a password or an API key, which would outlast its groups");
+        }
         if (user.getName().contains(":") && user.getCredentialsCount() > 0) {
             throw Refusal.invalid(
                     "use a token, an API key or a certificate: a user with a colon in its name cannot log in"
@@ -68,7 +73,7 @@ public final class UserChanges {
         });
     }
 
-    private static MetadataCommand putUser(UserRow user, long expectedVersion) {
+    static MetadataCommand putUser(UserRow user, long expectedVersion) {
         return MetadataCommand.newBuilder()
                 .setPutUser(PutUserCommand.newBuilder()
                         .setUser(user)

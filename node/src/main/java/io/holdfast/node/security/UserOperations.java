@@ -41,7 +41,7 @@ public final class UserOperations {
     private static final int PASSWORD_CHARACTERS_MIN = 8;
     private static final int PASSWORD_CHARACTERS_MAX = 1_000;
     private static final int DESCRIPTION_CHARACTERS_MAX = 200;
-    private static final int API_KEYS_MAX = 100;
+    static final int API_KEYS_MAX = 100;
     private static final long KEY_MS_MIN = 1_000;
     private static final long KEY_MS_MAX = 10L * 366 * 24 * 3_600_000;
 
@@ -57,6 +57,7 @@ public final class UserOperations {
     public static void add(NodeContext node) {
         UserOperations users = new UserOperations(node);
         PermissionOperations permissions = new PermissionOperations(node);
+        GranteeOperations grantees = new GranteeOperations(node, permissions);
         node.api()
                 .add(ApiService.of(SecurityServiceGrpc.getServiceDescriptor())
                         .unary(SecurityServiceGrpc.getCreateUserMethod(), users::createUser)
@@ -69,6 +70,8 @@ public final class UserOperations {
                         .unary(SecurityServiceGrpc.getRevokePermissionsMethod(), permissions::revokePermissions)
                         .unary(SecurityServiceGrpc.getListPermissionsMethod(), permissions::listPermissions)
                         .unary(SecurityServiceGrpc.getCheckPermissionMethod(), permissions::checkPermission)
+                        .unary(SecurityServiceGrpc.getExportGranteesMethod(), grantees::export)
+                        .unary(SecurityServiceGrpc.getImportGranteeMethod(), grantees::importOne)
                         .build());
     }
 
@@ -110,6 +113,10 @@ public final class UserOperations {
                     Set<String> roles = new LinkedHashSet<>(before.getRolesList());
                     roles.addAll(request.getAddRolesList());
                     request.getRemoveRolesList().forEach(roles::remove);
+                    if (!before.getIssuer().isEmpty() && !roles.equals(Set.copyOf(before.getRolesList()))) {
+                        throw Refusal.invalid("change the groups of user '" + before.getName() + "' at "
+                                + before.getIssuer() + ": its tokens set the roles");
+                    }
                     UserRow.Builder after = before.toBuilder().clearRoles().addAllRoles(roles);
                     if (request.hasPassword()) {
                         after.clearCredentials().addAllCredentials(credentials.getCredentialsList());
@@ -207,6 +214,7 @@ public final class UserOperations {
                 .setCreated(Timestamps.fromMillis(user.getCreatedMs()))
                 .setLimits(user.getLimits())
                 .setVersion(user.getVersion())
+                .setIssuer(user.getIssuer())
                 .build();
     }
 

@@ -108,7 +108,7 @@ public final class ApiServer implements ApiRegistry, Closeable {
                     config.nodePort(),
                     Setting.LISTEN_NODE_PORT,
                     tls == null ? null : tls.forNodes(),
-                    config.security().acceptsPlaintext(),
+                    !config.security().isEnforced(),
                     sockets,
                     boss,
                     workers,

@@ -45,7 +45,8 @@ public final class EmbeddedGateways {
     public EmbeddedGateways(boolean isSecured) {
         access = new AccessControl(state, isSecured, new AuditLog(null));
         guard = new AccessGuard(access, state, Runnable::run, timer);
-        logins = new Logins(state, access, new UserAuthenticator(state, null, null, System::currentTimeMillis), null);
+        logins = new Logins(
+                state, access, new UserAuthenticator(state, null, null, false, System::currentTimeMillis), null);
         node = node(state, timer);
         context = new GatewayContext(node, new GatewayOperations(guard), null);
     }

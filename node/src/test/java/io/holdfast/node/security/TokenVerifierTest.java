@@ -1,6 +1,7 @@
 package io.holdfast.node.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
@@ -11,16 +12,20 @@ import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.config.NodeConfig.Tokens;
+import io.holdfast.node.config.TokenIssuer;
 import io.holdfast.v1.ErrorReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.text.ParseException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
@@ -41,8 +46,24 @@ class TokenVerifierTest {
         key = newKey();
         keys = folder.resolve("keys.json");
         Files.writeString(keys, new JWKSet(key.toPublicJWK()).toString());
-        verifier = new TokenVerifier(
-                new Tokens(keys.toString(), "https://id.example", "holdfast", "sub", ""), () -> nanos);
+        verifier = verifier("https://id.example", "sub", "", "");
+    }
+
+    private TokenVerifier verifier(String issuer, String userClaim, String prefix, String rolesClaim) {
+        return new TokenVerifier(
+                new TokenIssuer(
+                        issuer,
+                        keys.toString(),
+                        null,
+                        "holdfast",
+                        userClaim,
+                        prefix,
+                        rolesClaim,
+                        "",
+                        Duration.ofMinutes(1)),
+                System::currentTimeMillis,
+                () -> nanos,
+                new LoginWait());
     }
 
     private static ECKey newKey() throws JOSEException {
@@ -70,16 +91,100 @@ class TokenVerifierTest {
         return token.serialize();
     }
 
-    /** Tries again while the keys are being read, as clients do. */
-    private TokenVerifier.Holder holderOf(String token) {
+    /** Null if it is refused. Tries again while the keys are being read, as clients do. */
+    private VerifiedToken holderOf(String token) {
         while (true) {
             try {
-                return verifier.holderOf(token);
+                SignedJWT parsed = SignedJWT.parse(token);
+                return verifier.isIssuer(parsed.getJWTClaimsSet().getIssuer()) ? verifier.verify(parsed) : null;
+            } catch (ParseException | BadJOSEException | JOSEException refused) {
+                return null;
             } catch (Refusal refusal) {
                 assertThat(refusal.reason()).isEqualTo(ErrorReason.ERROR_REASON_OVERLOADED);
                 Thread.yield();
             }
         }
+    }
+
+    private static SignedJWT signedWithItsId(ECKey by) throws JOSEException {
+        SignedJWT token = new SignedJWT(
+                new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(by.getKeyID()).build(), claims(claims -> claims));
+        token.sign(new ECDSASigner(by));
+        return token;
+    }
+
+    private void assertLater(SignedJWT token, ErrorReason reason) {
+        assertThatThrownBy(() -> verifier.verify(token))
+                .isInstanceOfSatisfying(
+                        Refusal.class, refusal -> assertThat(refusal.reason()).isEqualTo(reason));
+    }
+
+    @Test
+    void shouldRefuseANewKeyOnlyAfterALaterRead() throws Exception {
+        ECKey next = new ECKeyGenerator(Curve.P_256).keyID("next").generate();
+        ECKey forged = new ECKeyGenerator(Curve.P_256).keyID("forged").generate();
+        assertThat(holderOf(signedWithItsId(forged).serialize())).isNull();
+        Files.writeString(keys, new JWKSet(List.of(key, next)).toString());
+
+        assertLater(signedWithItsId(next), ErrorReason.ERROR_REASON_OVERLOADED);
+        nanos += ProviderKeys.BETWEEN_READS.toNanos();
+        assertThat(holderOf(signedWithItsId(next).serialize())).isNotNull();
+    }
+
+    @Test
+    void shouldFindTheKeyAmongThoseThatProvidersPublish() throws Exception {
+        ECKey withoutId = new ECKeyGenerator(Curve.P_256).generate();
+        ECKey forEncryption = new ECKeyGenerator(Curve.P_256)
+                .keyID("one")
+                .keyUse(KeyUse.ENCRYPTION)
+                .generate();
+        ECKey ofOtherAlgorithm = new ECKeyGenerator(Curve.P_384)
+                .keyID("one")
+                .algorithm(JWSAlgorithm.ES384)
+                .generate();
+        String published = new JWKSet(List.of(forEncryption, key, ofOtherAlgorithm, withoutId)).toString();
+        verifier.close();
+        Files.writeString(keys, published.replace("[", "[{\"kty\": \"AKP\", \"kid\": \"one\"},"));
+        verifier = verifier("https://id.example", "sub", "", "");
+
+        assertThat(holderOf(signedWithItsId(key).serialize())).isNotNull();
+        assertThat(holderOf(signedWithItsId(withoutId).serialize())).isNotNull();
+        assertThat(holderOf(signedWithItsId(forEncryption).serialize())).isNull();
+    }
+
+    @Test
+    void shouldKeepKnownKeysWhileTheProviderIsDown() throws Exception {
+        VerifiedToken known = holderOf(signed(key, claims -> claims));
+        Files.delete(keys);
+
+        assertThat(holderOf(signed(newKey(), claims -> claims)))
+                .as("a wrong signature")
+                .isNull();
+        assertLater(
+                signedWithItsId(new ECKeyGenerator(Curve.P_256).keyID("next").generate()),
+                ErrorReason.ERROR_REASON_UNAVAILABLE);
+        assertThat(verifier.isStillValid(known)).isTrue();
+
+        Files.writeString(keys, new JWKSet(newKey()).toString());
+        nanos += ProviderKeys.BETWEEN_READS.toNanos();
+        assertThat(holderOf(signed(newKey(), claims -> claims))).isNull();
+        assertThat(verifier.isStillValid(known)).as("its key is withdrawn").isFalse();
+    }
+
+    @Test
+    void shouldNeedATimeOfIssueForRoles() throws JOSEException {
+        verifier.close();
+        verifier = verifier("https://id.example", "sub", "sso.", "groups");
+        Date tomorrow = Date.from(Instant.now().plusSeconds(86_400));
+
+        assertThat(holderOf(signed(key, claims -> claims.issueTime(Date.from(Instant.now())))))
+                .isNotNull();
+        assertThat(holderOf(signed(key, claims -> claims))).isNull();
+        assertThat(holderOf(signed(key, claims -> claims.issueTime(tomorrow)))).isNull();
+        assertThat(holderOf(signed(
+                        key,
+                        claims -> claims.issueTime(Date.from(Instant.now())).notBeforeTime(tomorrow))))
+                .isNull();
     }
 
     private String typed(String type) throws JOSEException {
@@ -104,6 +209,7 @@ class TokenVerifierTest {
 
     @Test
     void shouldReadTheKeysForAnUnknownOneButNotEachTime() throws Exception {
+        assertThat(holderOf(signed(key, claims -> claims))).isNotNull();
         ECKey second = newKey();
         Files.writeString(keys, new JWKSet(second.toPublicJWK()).toString());
         assertThat(holderOf(signed(second, claims -> claims))).isNotNull();
@@ -119,8 +225,7 @@ class TokenVerifierTest {
     @Test
     void shouldPrefixVerifiedAddressesOfGoogle() throws JOSEException {
         verifier.close();
-        verifier = new TokenVerifier(
-                new Tokens(keys.toString(), "https://accounts.google.com", "holdfast", "email", "sso."));
+        verifier = verifier("https://accounts.google.com", "email", "sso.", "");
         UnaryOperator<JWTClaimsSet.Builder> anna =
                 claims -> claims.issuer("accounts.google.com").claim("email", "anna@example.com");
         assertThat(holderOf(signed(key, anna)).user()).isEqualTo("sso.anna@example.com");
@@ -130,8 +235,8 @@ class TokenVerifierTest {
 
     @Test
     void shouldKnowTheUserOfAToken() throws JOSEException {
-        assertThat(verifier.holderOf(signed(key, claims -> claims)))
-                .extracting(TokenVerifier.Holder::user)
+        assertThat(holderOf(signed(key, claims -> claims)))
+                .extracting(VerifiedToken::user)
                 .isEqualTo("anna");
     }
 
@@ -141,21 +246,17 @@ class TokenVerifierTest {
         assertThat(holderOf(signed(newKey(), claims -> claims)))
                 .as("of another key")
                 .isNull();
-        assertThat(verifier.holderOf(signed(key, claims -> claims.expirationTime(past))))
+        assertThat(holderOf(signed(key, claims -> claims.expirationTime(past)))).isNull();
+        assertThat(holderOf(signed(key, claims -> claims.expirationTime(null)))).isNull();
+        assertThat(holderOf(signed(key, claims -> claims.issuer("https://other.example"))))
                 .isNull();
-        assertThat(verifier.holderOf(signed(key, claims -> claims.expirationTime(null))))
-                .isNull();
-        assertThat(verifier.holderOf(signed(key, claims -> claims.issuer("https://other.example"))))
-                .isNull();
-        assertThat(verifier.holderOf(signed(key, claims -> claims.audience("shop"))))
-                .isNull();
-        assertThat(verifier.holderOf(signed(key, claims -> claims.subject(null))))
-                .isNull();
+        assertThat(holderOf(signed(key, claims -> claims.audience("shop")))).isNull();
+        assertThat(holderOf(signed(key, claims -> claims.subject(null)))).isNull();
     }
 
     @Test
     void shouldRefuseTokensThatAnybodyCanMake() throws JOSEException {
-        assertThat(verifier.holderOf(new PlainJWT(claims(claims -> claims)).serialize()))
+        assertThat(holderOf(new PlainJWT(claims(claims -> claims)).serialize()))
                 .as("algorithm none")
                 .isNull();
         SignedJWT shared = new SignedJWT(

@@ -26,7 +26,8 @@ class UserAuthenticatorTest {
     private static final String OFFICE = "10.0.0.7";
 
     private final ClusterState state = new ClusterState("cluster", 1);
-    private final UserAuthenticator authenticator = new UserAuthenticator(state, null, null, System::currentTimeMillis);
+    private final UserAuthenticator authenticator =
+            new UserAuthenticator(state, null, null, false, System::currentTimeMillis);
     private MetadataImage image = MetadataImage.EMPTY;
     private SSLSession tls;
 

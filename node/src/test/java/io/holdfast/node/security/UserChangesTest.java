@@ -16,9 +16,10 @@ class UserChangesTest {
                 "o'neil+x_example.com#EXT#@tenant.example",
                 "spiffe://prod/app"
             })
-    void shouldAcceptSubjectsAsUsersButNotAsRoles(String subject) {
+    void shouldAcceptSubjectsAsUsersAndGroupsAsRoles(String subject) {
         assertThatCode(() -> UserChanges.checkUser(subject)).doesNotThrowAnyException();
-        assertThatThrownBy(() -> UserChanges.checkRole(subject)).isInstanceOf(Refusal.class);
+        assertThatCode(() -> UserChanges.checkRole(subject)).doesNotThrowAnyException();
+        assertThatThrownBy(() -> UserChanges.checkRole(subject + "*")).isInstanceOf(Refusal.class);
     }
 
     @ParameterizedTest

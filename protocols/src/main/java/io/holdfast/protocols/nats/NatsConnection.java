@@ -283,6 +283,11 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
     }
 
     @Override
+    public void loginExpired(String reason) {
+        fail(NatsErrors.LOGIN_EXPIRED);
+    }
+
+    @Override
     public void closed() {
         endSession();
     }

@@ -34,6 +34,7 @@ final class PulsarSession implements CommandConnection.Protocol {
     private final List<Runnable> onClose = new ArrayList<>();
     private boolean isConnected;
     private boolean isCppClient;
+    private boolean canRenewLogin;
     private int silentIntervals;
 
     PulsarSession(CommandConnection connection, PulsarGateway gateway) {
@@ -115,7 +116,7 @@ final class PulsarSession implements CommandConnection.Protocol {
             }
             PulsarFrame frame = PulsarFrame.decode(arrived.readSlice(size));
             if (isConnected) {
-                connection.login().check(); // after its token has expired, a client connects with a new one
+                connection.login().check();
                 commands.handle(frame);
             } else if (frame.command().hasConnect()) {
                 connect(frame.command().getConnect());
@@ -138,6 +139,7 @@ final class PulsarSession implements CommandConnection.Protocol {
             throw PulsarError.unsupported("logins through Pulsar's proxy");
         }
         connection.socket().identify("", request.getClientVersion());
+        canRenewLogin = request.hasFeatureFlags() && request.getFeatureFlags().isSupportsAuthRefresh();
         isCppClient = request.getClientVersion().startsWith("Pulsar-CPP");
         connection.logIn(authorization(request), refusal -> {
             if (refusal == null) {
@@ -171,6 +173,9 @@ final class PulsarSession implements CommandConnection.Protocol {
             pong.setPong();
             send(pong);
         });
+        if (canRenewLogin) {
+            new LoginRenewal(this).addTo(commands);
+        }
         producers.addTo(commands);
         gateway.serve(this, commands);
         BaseCommand answer = PulsarFrame.of(BaseCommand.Type.CONNECTED);

@@ -70,7 +70,7 @@ final class Callers {
     }
 
     private Caller identify(RequestHead head, @Nullable String authorization) {
-        if (authorization != null && head.socket().tls() != null) {
+        if (authorization != null && logins.checksCredentials(head.socket())) {
             if (logins.mustHash(authorization)) {
                 WouldBlock.leaveEventLoop(head, passwordChecks);
             } else if (logins.mayAskProvider(authorization)) {

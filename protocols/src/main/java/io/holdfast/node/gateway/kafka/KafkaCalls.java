@@ -268,9 +268,7 @@ final class KafkaCalls {
             case SASL_HANDSHAKE ->
                 CompletableFuture.completedFuture(
                         from.sasl().handshake((SaslHandshakeRequestData) request.body(), version));
-            case SASL_AUTHENTICATE ->
-                CompletableFuture.completedFuture(
-                        from.sasl().authenticate((SaslAuthenticateRequestData) request.body()));
+            case SASL_AUTHENTICATE -> from.sasl().authenticate((SaslAuthenticateRequestData) request.body());
         };
     }
 

@@ -51,7 +51,7 @@ final class KafkaConnection implements GatewayConnection.Protocol {
         this.catalog = gateway.catalog();
         this.calls = calls;
         this.order = new RequestOrder(connection.inOrder(), connection.socket().closed());
-        this.sasl = new KafkaSasl(connection.login());
+        this.sasl = new KafkaSasl(connection.login(), connection.inOrder());
         this.produce = new KafkaProduce(gateway);
     }
 
@@ -101,7 +101,9 @@ final class KafkaConnection implements GatewayConnection.Protocol {
     @Override
     public void receive(ClientRequest frame) {
         if (sasl.expectsBareMessage()) {
-            frame.response().complete(sasl.authenticateBare(ByteBufUtil.getBytes(frame.bytes())));
+            sasl.authenticateBare(ByteBufUtil.getBytes(frame.bytes()))
+                    .whenComplete(
+                            (answer, failure) -> FutureFailures.completeOrFail(frame.response(), answer, failure));
             return;
         }
         KafkaRequest request = KafkaRequest.read(frame.bytes().nioBuffer());

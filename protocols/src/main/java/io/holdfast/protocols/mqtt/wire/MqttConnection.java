@@ -66,6 +66,13 @@ final class MqttConnection implements CommandConnection.Protocol {
     }
 
     @Override
+    public void loginExpired(String reason) {
+        if (context != null) {
+            context.end(ReasonCode.NOT_AUTHORIZED, reason);
+        }
+    }
+
+    @Override
     public int read(ByteBuf arrived) {
         isHeard = true;
         if (context != null && context.isEnding()) {

@@ -106,7 +106,10 @@ class KafkaConnectionTest {
         for (int i = 0; i < 10; i++) {
             assertThat(guess()).contains("check the user and the password");
         }
-        assertThatThrownBy(this::guess).isInstanceOf(Refusal.class).hasMessageContaining("too many wrong passwords");
+        assertThatThrownBy(this::guess)
+                .cause()
+                .isInstanceOf(Refusal.class)
+                .hasMessageContaining("too many wrong passwords");
     }
 
     /** The first answer looks the same for users that do not exist. */
@@ -122,6 +125,9 @@ class KafkaConnectionTest {
     }
 
     private SaslAuthenticateResponseData authenticate(String message) {
-        return connection.sasl().authenticate(new SaslAuthenticateRequestData().setAuthBytes(message.getBytes(UTF_8)));
+        return connection
+                .sasl()
+                .authenticate(new SaslAuthenticateRequestData().setAuthBytes(message.getBytes(UTF_8)))
+                .join();
     }
 }

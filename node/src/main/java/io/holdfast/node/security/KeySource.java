@@ -1,0 +1,98 @@
+package io.holdfast.node.security;
+
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.util.DefaultResourceRetriever;
+import com.nimbusds.jose.util.JSONObjectUtils;
+import io.holdfast.node.config.TokenIssuer;
+import io.holdfast.pem.PemFile;
+import io.holdfast.text.TextFile;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URL;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.text.ParseException;
+import java.util.Map;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the public keys of an identity provider. It calls only the server that the settings name, and follows no redirect. Blocks. */
+public final class KeySource {
+    private static final int TIMEOUT_MS = 5_000;
+    private static final int BYTES_MAX = 1 << 20;
+    private static final int FILE_MEBIBYTES_MAX = 4;
+
+    private KeySource() {}
+
+    /** @throws IOException with a message for operators */
+    public static JWKSet read(TokenIssuer settings) throws IOException {
+        String from = settings.keys();
+        try {
+            if (from.equals(TokenIssuer.DISCOVER)) {
+                from = settings.issuer().replaceFirst("/$", "") + "/.well-known/openid-configuration";
+                from = discovered(settings.issuer(), JSONObjectUtils.parse(get(from, settings.authority())));
+            }
+            return JWKSet.parse(
+                    TokenIssuer.isAddress(from)
+                            ? get(from, settings.authority())
+                            : TextFile.read(Path.of(from), FILE_MEBIBYTES_MAX));
+        } catch (IOException | ParseException | GeneralSecurityException | RuntimeException e) {
+            throw new IOException("cannot read " + from + ": " + e, e);
+        }
+    }
+
+    /** OpenID Connect Discovery, 4.3. */
+    private static String discovered(String issuer, Map<String, Object> configuration)
+            throws IOException, ParseException {
+        String named = JSONObjectUtils.getString(configuration, "issuer");
+        if (!issuer.equals(named)) {
+            throw new IOException("set issuer to the name that the provider uses, which is " + named);
+        }
+        URI keys = JSONObjectUtils.getURI(configuration, "jwks_uri");
+        if (keys == null) {
+            throw new IOException("it has no jwks_uri");
+        }
+        URL own = URI.create(issuer).toURL();
+        URL other = keys.toURL();
+        if (!own.getProtocol().equals(other.getProtocol())
+                || !own.getHost().equalsIgnoreCase(other.getHost())
+                || port(own) != port(other)) {
+            throw new IOException("its keys are on another server. If you trust it, set keys to " + keys);
+        }
+        return other.toString();
+    }
+
+    private static int port(URL address) {
+        return address.getPort() < 0 ? address.getDefaultPort() : address.getPort();
+    }
+
+    private static String get(String address, @Nullable Path authority) throws IOException, GeneralSecurityException {
+        SSLSocketFactory tls = authority == null ? null : trusting(authority);
+        return new DefaultResourceRetriever(TIMEOUT_MS, TIMEOUT_MS, BYTES_MAX, true, tls) {
+            @Override
+            protected HttpURLConnection openHTTPConnection(URL url) throws IOException {
+                HttpURLConnection connection = super.openHTTPConnection(url);
+                connection.setInstanceFollowRedirects(false);
+                return connection;
+            }
+        }.retrieveResource(URI.create(address).toURL()).getContent();
+    }
+
+    private static SSLSocketFactory trusting(Path authority) throws IOException, GeneralSecurityException {
+        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+        trusted.load(null, null);
+        for (Certificate one : PemFile.read(authority).certificates()) {
+            trusted.setCertificateEntry("authority" + trusted.size(), one);
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(trusted);
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, trust.getTrustManagers(), null);
+        return tls.getSocketFactory();
+    }
+}
