@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +99,8 @@ public final class ConnectOptions {
                 .name("holdfast-cli")
                 .certificates(certificates(from))
                 .credentials(credentials(from))
+                .plaintextLogin("true".equalsIgnoreCase(variable("PLAINTEXT_LOGIN")))
+                .rack(Objects.requireNonNullElse(variable("RACK"), ""))
                 .build();
         return toAnyReplica ? HoldfastClient.connectToAnyReplica(settings) : HoldfastClient.connect(settings);
     }

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *     client.key} if the client has a certificate of its own. The files are read again when they change. Default: null, for
  *     connections that are not encrypted
  * @param credentials default: null, for a client that its certificate identifies, or a cluster that does not ask
+ * @param plaintextLogin whether to send the credentials also without certificates, because a mesh or a proxy encrypts. Default: false
+ * @param rack readers and members of consumer groups read from replicas with this {@code node.rack} where they can. Default: empty
  */
 public record ClientSettings(
         List<String> addresses,
@@ -30,7 +32,20 @@ public record ClientSettings(
         Duration connectTimeout,
         Duration requestTimeout,
         @Nullable Path certificates,
-        @Nullable Credentials credentials) {
+        @Nullable Credentials credentials,
+        boolean plaintextLogin,
+        String rack) {
+
+    /** Without a login in plain text, and without a rack. */
+    public ClientSettings(
+            List<String> addresses,
+            String name,
+            Duration connectTimeout,
+            Duration requestTimeout,
+            @Nullable Path certificates,
+            @Nullable Credentials credentials) {
+        this(addresses, name, connectTimeout, requestTimeout, certificates, credentials, false, "");
+    }
 
     public ClientSettings {
         addresses = List.copyOf(addresses);
@@ -42,9 +57,9 @@ public record ClientSettings(
         if (connectTimeout.toMillis() < 1 || requestTimeout.toMillis() < 1) {
             throw new IllegalArgumentException("connectTimeout and requestTimeout must be at least 1 ms");
         }
-        if (credentials != null && certificates == null) {
+        if (credentials != null && certificates == null && !plaintextLogin) {
             throw new IllegalArgumentException(
-                    "set certificates, too: credentials are sent only over encrypted connections");
+                    "set certificates, too: credentials are sent only over encrypted connections, unless you ask for a login in plain text");
         }
     }
 
@@ -65,6 +80,8 @@ public record ClientSettings(
         private Duration requestTimeout = Duration.ofSeconds(15);
         private @Nullable Path certificates;
         private @Nullable Credentials credentials;
+        private boolean plaintextLogin;
+        private String rack = "";
 
         private Builder(List<String> addresses) {
             this.addresses = addresses;
@@ -95,8 +112,19 @@ public record ClientSettings(
             return this;
         }
 
+        public Builder plaintextLogin(boolean plaintextLogin) {
+            this.plaintextLogin = plaintextLogin;
+            return this;
+        }
+
+        public Builder rack(String rack) {
+            this.rack = rack;
+            return this;
+        }
+
         public ClientSettings build() {
-            return new ClientSettings(addresses, name, connectTimeout, requestTimeout, certificates, credentials);
+            return new ClientSettings(
+                    addresses, name, connectTimeout, requestTimeout, certificates, credentials, plaintextLogin, rack);
         }
     }
 }

@@ -26,8 +26,6 @@ final class Connections implements AutoCloseable {
 
     private static final Metadata.Key<String> ANY_REPLICA =
             Metadata.Key.of("holdfast-any-replica", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Metadata.Key<String> AUTHORIZATION =
-            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     private final ClientSettings settings;
     private final boolean acceptsAnyReplica;
@@ -63,6 +61,11 @@ final class Connections implements AutoCloseable {
         if (tls != null) {
             tls.reload();
         }
+    }
+
+    /** Empty if the client has none. */
+    String rack() {
+        return settings.rack();
     }
 
     boolean areEncrypted() {
@@ -111,9 +114,7 @@ final class Connections implements AutoCloseable {
         }
         Credentials credentials = settings.credentials();
         if (credentials != null) {
-            Metadata headers = new Metadata();
-            headers.put(AUTHORIZATION, credentials.header());
-            builder.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
+            builder.intercept(new LoginHeader(credentials));
         }
         if (acceptsAnyReplica) {
             Metadata headers = new Metadata();

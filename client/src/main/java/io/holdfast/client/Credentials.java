@@ -3,14 +3,21 @@ package io.holdfast.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Base64;
+import java.util.function.Supplier;
 
 /** Identifies a client that has no certificate of its own. Immutable. {@link #toString} does not return the secret. */
 public final class Credentials {
-    private final String header;
+    private final Supplier<String> header;
+    private final boolean isFixed;
     private final String text;
 
     private Credentials(String header, String text) {
+        this(() -> header, true, text);
+    }
+
+    private Credentials(Supplier<String> header, boolean isFixed, String text) {
         this.header = header;
+        this.isFixed = isFixed;
         this.text = text;
     }
 
@@ -25,15 +32,33 @@ public final class Credentials {
 
     /** An API key, as it was shown when it was created. */
     public static Credentials apiKey(String secret) {
-        if (!secret.chars().allMatch(c -> c > ' ' && c < 127)) {
-            throw new IllegalArgumentException("an API key has only letters, digits and punctuation");
-        }
-        return new Credentials("Bearer " + secret, "an API key");
+        return new Credentials(bearer(secret), "an API key");
     }
 
-    /** Value of the header {@code authorization}. */
+    /**
+     * The tokens of an identity provider.
+     *
+     * @param current returns a token that has not expired. Several threads of the client call it, before each call and each stream, so it
+     *     should keep a token until shortly before its expiry. It may block. After an exception, the client tries again
+     */
+    public static Credentials token(Supplier<String> current) {
+        return new Credentials(() -> bearer(current.get().strip()), false, "a token");
+    }
+
+    private static String bearer(String secret) {
+        if (!secret.chars().allMatch(c -> c > ' ' && c < 127)) {
+            throw new IllegalArgumentException("an API key or token has only letters, digits and punctuation");
+        }
+        return "Bearer " + secret;
+    }
+
+    /** Value of the header {@code authorization}. Can block, unless it {@link #isFixed}. */
     String header() {
-        return header;
+        return header.get();
+    }
+
+    boolean isFixed() {
+        return isFixed;
     }
 
     @Override

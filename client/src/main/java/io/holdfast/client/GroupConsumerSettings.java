@@ -10,7 +10,7 @@ import java.util.List;
  * @param config of the group if it does not exist yet
  * @param instance name of this member, which it keeps over restarts. If it is back within the session timeout, it gets the same partitions;
  *     empty for none
- * @param rack the group prefers partitions with a replica in this rack; empty for none
+ * @param rack the group prefers partitions with a replica in this rack; empty for {@link ClientSettings#rack}
  * @param commitEvery how often {@link GroupConsumer#poll} commits the records of earlier polls. Zero: never; use {@link
  *     GroupConsumer#commit}
  * @param pollTimeout the longest time between two polls. After it, the partitions move to other members

@@ -221,7 +221,7 @@ final class GroupMembership implements AutoCloseable {
                 .setSeenVersion(seenVersion)
                 .setWait(Durations.fromMillis(waitMs))
                 .setInstanceId(settings.instance())
-                .setRack(settings.rack())
+                .setRack(settings.rack().isEmpty() ? connections.rack() : settings.rack())
                 .setCreateWith(ConsumerGroupMessages.toProto(settings.config()))
                 .build();
     }

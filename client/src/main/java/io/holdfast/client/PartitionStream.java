@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import com.google.protobuf.util.Durations;
 import io.grpc.CallOptions;
 import io.grpc.Context;
 import io.grpc.Status;
@@ -32,6 +33,9 @@ final class PartitionStream {
     /** A stream is replaced after this time without a message. Nodes send one at least every 5 s. */
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
+    /** After a node has named a replica in the client's rack, the stream can use others for so long. */
+    private static final long REDIRECT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final ReaderSettings settings;
     private final TopicPartition partition;
     private final Connections connections;
@@ -49,6 +53,10 @@ final class PartitionStream {
     private long position = -1;
     private int attempts;
     private long heardNanos = System.nanoTime();
+    /** For the next attempt. */
+    private @Nullable String rackAddress;
+
+    private long redirectFromNanos = System.nanoTime();
     private boolean ended;
     private Context.@Nullable CancellableContext context;
     private @Nullable StreamObserver<ReadStreamRequest> out;
@@ -81,7 +89,8 @@ final class PartitionStream {
             end(generation, deleted());
             return;
         }
-        String address = choose();
+        String address = rackAddress != null ? rackAddress : choose();
+        rackAddress = null;
         if (address == null) {
             attempts++;
             timer.schedule(this::connect, backoffMs(), TimeUnit.MILLISECONDS);
@@ -123,6 +132,11 @@ final class PartitionStream {
                                 : ReadFormat.READ_FORMAT_RECORDS);
         if (untilOffset != Long.MAX_VALUE) {
             open.setUntilOffset(untilOffset);
+        }
+        if (!connections.rack().isEmpty() && settings.node() == null && damaged.isEmpty()) {
+            open.getRackBuilder()
+                    .setRack(connections.rack())
+                    .setRedirectAfter(Durations.fromNanos(Math.max(0, redirectFromNanos - System.nanoTime())));
         }
         StreamObserver<ReadStreamRequest> to = out;
         if (to != null) {
@@ -241,6 +255,12 @@ final class PartitionStream {
 
     private synchronized void failed(int from, String address, HoldfastException failure) {
         if (from != generation || ended) {
+            return;
+        }
+        rackAddress = failure.details().get("rack_address");
+        if (rackAddress != null) {
+            redirectFromNanos = System.nanoTime() + REDIRECT_NANOS;
+            again();
             return;
         }
         boolean behind = failure.reason() == ErrorReason.OFFSET_OUT_OF_RANGE

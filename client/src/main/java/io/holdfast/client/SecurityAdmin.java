@@ -1,5 +1,6 @@
 package io.holdfast.client;
 
+import com.google.protobuf.MessageLite;
 import io.holdfast.client.grpc.CommonMessages;
 import io.holdfast.client.grpc.SecurityMessages;
 import io.holdfast.v1.CheckPermissionRequest;
@@ -9,7 +10,10 @@ import io.holdfast.v1.CreateApiKeyResponse;
 import io.holdfast.v1.CreateUserRequest;
 import io.holdfast.v1.DeleteApiKeyRequest;
 import io.holdfast.v1.DeleteUserRequest;
+import io.holdfast.v1.ExportGranteesRequest;
+import io.holdfast.v1.ExportGranteesResponse;
 import io.holdfast.v1.GrantPermissionsRequest;
+import io.holdfast.v1.ImportGranteeRequest;
 import io.holdfast.v1.ListPermissionsRequest;
 import io.holdfast.v1.ListPermissionsResponse;
 import io.holdfast.v1.ListUsersRequest;
@@ -171,6 +175,64 @@ public final class SecurityAdmin {
         return response.getAllowed()
                 || response.getUnenforced()
                 || response.getUser().isEmpty();
+    }
+
+    /** The name of the client's own user; empty if it has none. */
+    public String caller() {
+        return ask(null, Permission.Action.ALTER, Permission.ResourceType.CLUSTER, "")
+                .getUser();
+    }
+
+    /** Whether the cluster lets this client read and change users and permissions. */
+    public boolean mayChangeUsers() {
+        CheckPermissionResponse response = ask(null, Permission.Action.ALTER, Permission.ResourceType.CLUSTER, "");
+        return response.getAllowed() || response.getUnenforced();
+    }
+
+    /** Whether this client uses TLS, and so can export and import secrets. */
+    public boolean isEncrypted() {
+        return calls.areEncrypted();
+    }
+
+    /**
+     * The users and roles, by name, for {@link Grantee#decode}.
+     *
+     * @param page empty for the first one
+     * @throws IllegalArgumentException if secrets are wanted, and the client does not use TLS
+     */
+    public ExportedPage exportGrantees(boolean withSecrets, String page) {
+        checkEncrypted(withSecrets);
+        ExportGranteesRequest request = ExportGranteesRequest.newBuilder()
+                .setWithSecrets(withSecrets)
+                .setPageToken(page)
+                .build();
+        ExportGranteesResponse response =
+                calls.repeat(SecurityServiceGrpc::newBlockingStub, service -> service.exportGrantees(request));
+        return new ExportedPage(
+                response.getGranteesList().stream()
+                        .map(MessageLite::toByteArray)
+                        .toList(),
+                response.getNextPageToken());
+    }
+
+    /**
+     * Creates or replaces a user, or records the source of a role. It changes no permissions.
+     *
+     * @throws HoldfastException VERSION_MISMATCH if the user has another version than this one
+     * @throws IllegalArgumentException if it has secrets, and the client does not use TLS
+     */
+    public void importGrantee(Grantee grantee) {
+        ImportGranteeRequest request = ImportGranteeRequest.newBuilder()
+                .setGrantee(SecurityMessages.toProto(grantee))
+                .build();
+        checkEncrypted(!request.getGrantee().getSecrets().isEmpty());
+        calls.once(SecurityServiceGrpc::newBlockingStub, service -> service.importGrantee(request));
+    }
+
+    private void checkEncrypted(boolean hasSecrets) {
+        if (hasSecrets && !isEncrypted()) {
+            throw new IllegalArgumentException("set certificates: secrets are copied only over encrypted connections");
+        }
     }
 
     private CheckPermissionResponse ask(

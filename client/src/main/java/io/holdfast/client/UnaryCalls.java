@@ -137,6 +137,10 @@ final class UnaryCalls {
         }
     }
 
+    boolean areEncrypted() {
+        return connections.areEncrypted();
+    }
+
     private static HoldfastException tooOld(String address, StatusRuntimeException failure) {
         return HoldfastException.notApplied(
                 ErrorReason.INVALID_REQUEST,
@@ -170,7 +174,8 @@ final class UnaryCalls {
     /** Whether the connection failed, so that no node has answered. */
     private static boolean isUnreachable(StatusRuntimeException failure) {
         return failure.getStatus().getCode() == io.grpc.Status.Code.UNAVAILABLE
-                && failure.getStatus().getCause() != null;
+                && failure.getStatus().getCause() != null
+                && !(failure.getStatus().getCause() instanceof HoldfastException);
     }
 
     /** Whether a node has answered with a refusal. */

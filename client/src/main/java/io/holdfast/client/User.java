@@ -9,6 +9,7 @@ import java.util.List;
  * @param roles users with the role {@code administrator} can do everything
  * @param hasPassword whether it can connect with a password
  * @param version rises with each change of the user; see {@link UserUpdate#ifVersion}
+ * @param issuer the identity provider whose tokens set the roles; empty if an administrator does
  */
 public record User(
         String name,
@@ -17,7 +18,20 @@ public record User(
         List<ApiKey> apiKeys,
         UserLimits limits,
         Instant created,
-        long version) {
+        long version,
+        String issuer) {
+    /** Without an issuer. */
+    public User(
+            String name,
+            List<String> roles,
+            boolean hasPassword,
+            List<ApiKey> apiKeys,
+            UserLimits limits,
+            Instant created,
+            long version) {
+        this(name, roles, hasPassword, apiKeys, limits, created, version, "");
+    }
+
     public User {
         roles = List.copyOf(roles);
         apiKeys = List.copyOf(apiKeys);

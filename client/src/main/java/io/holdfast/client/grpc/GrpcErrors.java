@@ -52,6 +52,9 @@ public final class GrpcErrors {
             return already;
         }
         Status status = Status.fromThrowable(failure);
+        if (status.getCause() instanceof HoldfastException ofClient) {
+            return ofClient;
+        }
         ErrorReason reason = status.getCode() == Status.Code.DEADLINE_EXCEEDED
                 ? ErrorReason.DEADLINE_EXPIRED
                 : ErrorReason.UNAVAILABLE;
