@@ -35,6 +35,7 @@ const (
 // It is the connection for any stub: holdfastv1.NewTopicServiceClient(client).
 type Client struct {
 	config   Config
+	security grpc.DialOption
 	nodes    []*grpc.ClientConn
 	current  atomic.Int32
 	lifetime context.Context // ends at Close
@@ -59,7 +60,7 @@ func NewClient(config Config) (*Client, error) {
 		}
 		security = grpc.WithTransportCredentials(credentials.NewTLS(tls))
 	}
-	client := &Client{config: config}
+	client := &Client{config: config, security: security}
 	client.lifetime, client.end = context.WithCancel(context.Background())
 	// A reply must not wait behind a message whose home is unavailable.
 	client.messages, client.replies = newPublisher(client), newPublisher(client)

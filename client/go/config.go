@@ -26,6 +26,11 @@ type Config struct {
 	// Login identifies a client that has no certificate.
 	// Default: $HOLDFAST_USER with $HOLDFAST_PASSWORD, then $HOLDFAST_API_KEY.
 	Login Login
+	// PlaintextLogin permits a Login without Certificates, because a mesh or a proxy encrypts.
+	// Default: whether $HOLDFAST_PLAINTEXT_LOGIN is true.
+	PlaintextLogin bool
+	// Rack lets readers and consumers use a node with this node.rack where they can. Default: $HOLDFAST_RACK.
+	Rack string
 	// RequestTimeout limits a request with all its retries, and the start of a stream. Default: 30 s.
 	RequestTimeout time.Duration
 	// OnRetry gets the failures that no call returns, such as those after which a call is repeated or a job is
@@ -97,8 +102,11 @@ func (c *Config) fillDefaults() error {
 	case key != "":
 		c.Login = Bearer(key)
 	}
-	if c.Login != nil && c.Certificates == "" {
-		return errors.New("set Certificates, too: credentials are sent only over encrypted connections")
+	if c.Rack == "" {
+		c.Rack = variable("RACK")
+	}
+	if c.Login != nil && c.Certificates == "" && !c.PlaintextLogin && !strings.EqualFold(variable("PLAINTEXT_LOGIN"), "true") {
+		return errors.New("set Certificates, too: credentials are sent only over encrypted connections, unless you set PlaintextLogin")
 	}
 	return nil
 }

@@ -78,8 +78,8 @@ func (c *Consumer) run(ctx context.Context, recordsMax int, handler batchHandler
 	}
 	defer c.setRunning(false)
 	var handlerErr error
-	err := c.client.keepOpen(ctx, func(node link, opened func()) error {
-		m, err := c.join(ctx, node)
+	err := c.client.keepOpenInRack(ctx, func(node link, rack *pb.RackPreference, opened func()) error {
+		m, err := c.join(ctx, node, rack)
 		if err != nil {
 			return err
 		}

@@ -33,6 +33,8 @@ type Error struct {
 	canRetry   bool
 	retryAfter time.Duration
 	cause      error
+	// rackAddress is a node in the client's rack, where the stream should continue.
+	rackAddress string
 }
 
 func (e *Error) Error() string {
@@ -116,6 +118,7 @@ func fromCall(err error) *Error {
 		switch detail := detail.(type) {
 		case *errdetails.ErrorInfo:
 			failure.Reason, failure.Outcome = detail.Reason, outcomeOf(detail.Metadata["outcome"])
+			failure.rackAddress = detail.Metadata["rack_address"]
 		case *errdetails.RetryInfo:
 			failure.canRetry, failure.retryAfter = true, detail.RetryDelay.AsDuration()
 		}

@@ -42,7 +42,7 @@ type rewind struct {
 }
 
 // join returns when the node has confirmed the membership.
-func (c *Consumer) join(ctx context.Context, node link) (_ *member, err error) {
+func (c *Consumer) join(ctx context.Context, node link, rack *pb.RackPreference) (_ *member, err error) {
 	m := &member{Consumer: c}
 	// Once it is open, the stream outlives ctx, for the last commit.
 	m.ctx, m.cancel = context.WithCancel(withoutCancel{ctx})
@@ -57,7 +57,7 @@ func (c *Consumer) join(ctx context.Context, node link) (_ *member, err error) {
 		return nil, err
 	}
 	c.state.Lock()
-	c.open.Paused = c.pausedMessage()
+	c.open.Paused, c.open.Rack = c.pausedMessage(), rack
 	c.state.Unlock()
 	m.send(&pb.ConsumeRequest{Request: &pb.ConsumeRequest_Open{Open: c.open}})
 	first, err := receive(m.stream.Recv, m.cancel)

@@ -73,7 +73,8 @@ func (c *Client) Read(ctx context.Context, request *pb.FollowRequest, handler Ha
 		return invalid("give a request with a Topic")
 	}
 	var handlerErr error
-	err := c.keepOpen(ctx, func(node link, opened func()) error {
+	err := c.keepOpenInRack(ctx, func(node link, rack *pb.RackPreference, opened func()) error {
+		request.Rack = rack
 		streamCtx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		stream, err := pb.NewRecordServiceClient(node).Follow(streamCtx, request)

@@ -1,10 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Client, Metadata, status } from '@grpc/grpc-js';
-import type { Method } from './api';
+import { fromMillis, type Method } from './api';
 import { checkInteger, checkOptions } from './checks';
 import { after, now } from './clock';
 import { Connection } from './connection';
 import { closed, fromStatus, HoldfastError, messageOf, unavailable, withOutcome } from './errors';
+import type { RackPreference } from './generated/holdfast/v1/RackPreference';
 import type { Hooks } from './records';
 import { type ClientOptions, findSettings, type Settings } from './settings';
 import { SILENCE_MAX_MS, Stream } from './stream';
@@ -45,6 +46,8 @@ export const RETRY_DELAY_MAX_MS = 1_000;
 export const GRACE_MS = 250;
 const OUTAGE_MIN_MS = 3_000;
 const WARNING_INTERVAL_MS = 30_000;
+/** After a node has named another one in the client's rack, a stream can use any node for this time. */
+const REDIRECT_PAUSE_MS = 30_000;
 const CONNECTIONS_USUAL_MAX = 100;
 
 let hasWarnedOfConnections = false;
@@ -59,6 +62,8 @@ export class Cluster {
   isClosed = false;
   readonly #settings: Settings;
   readonly #connections: Connection[];
+  /** To the nodes in the client's rack, by address. */
+  readonly #inRack = new Map<string, Connection>();
   #current: number;
   #outageWarnedAt = -Infinity;
 
@@ -109,15 +114,27 @@ export class Cluster {
   }
 
   /** The responses of a stream. Once it has worked, it is opened again for as long as it takes. The caller ends the last stream. */
-  async *stream<Request, Response>(method: Method<Request, Response>, first: () => NoInfer<Request>, options: StreamOptions):
+  async *stream<Request, Response>(method: Method<Request, Response>, first: (rack?: RackPreference) => NoInfer<Request>, options: StreamOptions):
   AsyncGenerator<[Response, Stream<Request, Response>], void> {
     const { signal, canEnd, silenceMaxMs, onFailure } = options;
-    const open = async (connection: Connection, channel: Client, metadata: Metadata) => {
+    const { rack } = this.#settings;
+    let rackAddress: string | undefined;
+    let redirectFrom = -Infinity;
+    interface Opened { connection: Connection; stream: Stream<Request, Response>; opening?: Response }
+    const open = async (connection: Connection, channel: Client, metadata: Metadata): Promise<Opened> => {
+      if (rackAddress) {
+        [connection, rackAddress, redirectFrom] = [this.#connectionTo(rackAddress), undefined, now() + REDIRECT_PAUSE_MS];
+        channel = await connection.open();
+      }
       const stream = new Stream(channel.makeBidiStreamRequest(method.path, method.requestSerialize, method.responseDeserialize, metadata), connection);
-      stream.write(first());
+      stream.write(first(rack ? { rack, redirectAfter: fromMillis(Math.max(0, redirectFrom - now())) } : undefined));
       if (!method.requestStream) stream.end();
       const opening = await stream.read(signal);
-      if (!opening && stream.failure) throw stream.failure;
+      if (!opening && stream.failure) {
+        rackAddress = stream.failure.details.rack_address;
+        if (rackAddress) return open(connection, channel, metadata);
+        throw stream.failure;
+      }
       return { connection, stream, opening };
     };
     try {
@@ -129,13 +146,21 @@ export class Cluster {
         const failure = stream.failure ?? unavailable('the node has ended the stream');
         // A token can expire while the stream is open.
         if (failure.retryAfterMs === undefined && failure.reason !== 'UNAUTHENTICATED') throw failure;
-        this.#leave(connection);
+        rackAddress = failure.details.rack_address;
+        if (!rackAddress) this.#leave(connection);
         await onFailure?.(failure);
         await this.#pause(failure, Math.max(failure.retryAfterMs ?? 0, RETRY_DELAY_MS), signal);
       }
     } catch (error) {
       if (!signal.aborted) throw error;
     }
+  }
+
+  #connectionTo(address: string): Connection {
+    if (this.isClosed) throw closed('client');
+    const connection = this.#inRack.get(address) ?? new Connection(address, this.#settings.certificates);
+    this.#inRack.set(address, connection);
+    return connection;
   }
 
   async #retry<T>(patience: Patience, attempt: (connection: Connection, channel: Client, metadata: Metadata, timeoutMs: number) => Promise<T>):
@@ -219,6 +244,6 @@ export class Cluster {
     this.isClosed = true;
     // These have started during the close, or have not finished within its timeout.
     this.receivers.forEach((receiver) => void receiver.close().catch((error) => this.warn('a close has failed', error)));
-    this.#connections.forEach((connection) => connection.close(isForced));
+    [...this.#connections, ...this.#inRack.values()].forEach((connection) => connection.close(isForced));
   }
 }

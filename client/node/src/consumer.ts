@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ConsumeOpen } from './generated/holdfast/v1/ConsumeOpen';
 import type { ConsumeResponse__Output as ConsumeResponse } from './generated/holdfast/v1/ConsumeResponse';
+import type { RackPreference } from './generated/holdfast/v1/RackPreference';
 import { ConsumerGroupService, fromMillis, RecordService } from './api';
 import { check, checkInteger, checkMillis, checkOptions } from './checks';
 import type { Cluster } from './cluster';
@@ -137,7 +138,7 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
   async #read(): Promise<void> {
     if (this.#isReading) return;
     this.#isReading = true;
-    const first = () => ({ open: { ...this.#open, paused: this.#paused.toApi() } });
+    const first = (rack?: RackPreference) => ({ open: { ...this.#open, paused: this.#paused.toApi(), rack } });
     this.register();
     try {
       for await (const [response, stream] of this.cluster.stream(RecordService.Consume, first, { signal: this.stopped, onFailure: this.#lose })) {

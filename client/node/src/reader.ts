@@ -48,7 +48,7 @@ export class Reader extends Receiver implements AsyncIterable<ReceivedRecord> {
     const [topic, request] = [this.topic, this.#request];
     this.begin();
     try {
-      const responses = this.cluster.stream(RecordService.Follow, () => request, { signal: this.stopped, canEnd: request.stopAtEnd });
+      const responses = this.cluster.stream(RecordService.Follow, (rack) => ({ ...request, rack }), { signal: this.stopped, canEnd: request.stopAtEnd });
       for await (const [response, stream] of responses) {
         this.#stream = stream;
         request.topicId ||= response.topicId;

@@ -20,6 +20,10 @@ export interface ClientOptions {
   apiKey?: string;
   /** A token of your identity provider. The client calls a function before each request, and again after an exception. */
   token?: string | (() => string | Promise<string>);
+  /** Permits a login without certificates, because a mesh or a proxy encrypts. */
+  plaintextLogin?: boolean;
+  /** Readers and consumers use a node with this `node.rack` where they can. */
+  rack?: string;
   /** For a request with all its retries, and for the start of a reader, consumer or worker. Default: 30 s. */
   requestTimeoutMs?: number;
   /** Gets the failures after which the client tries again. */
@@ -33,6 +37,7 @@ export interface Settings {
   addresses: string[];
   certificates?: string;
   authorization?: string | (() => Promise<string>);
+  rack?: string;
 }
 
 const CONTEXTS_BYTES_MAX = 1 << 20;
@@ -42,15 +47,17 @@ const variable = (name: string): string | undefined => process.env[`HOLDFAST_${n
 export function findSettings(options: ClientOptions): Settings {
   checkOptions(options, {
     addresses: 'any', context: 'string', certificates: 'string', user: 'string', password: 'string', apiKey: 'string', token: 'any',
-    requestTimeoutMs: 'any', onRetry: 'function', onWarning: 'function', hooks: 'object',
+    plaintextLogin: 'boolean', rack: 'string', requestTimeoutMs: 'any', onRetry: 'function', onWarning: 'function', hooks: 'object',
   });
   checkOptions(options.hooks ?? {}, { onSend: 'function', aroundHandler: 'function' });
   const context = findContext(options);
   const addresses = String(options.addresses ?? context.address ?? variable('ADDRESS') ?? '127.0.0.1:7400');
   const certificates = options.certificates ?? variable('CERTIFICATES') ?? context.certificates;
   const authorization = findLogin(options, context.user);
-  if (authorization && !certificates) throw new TypeError('set certificates, too: credentials are sent only over encrypted connections');
-  return { addresses: addresses.trim().replace(/,$/, '').split(/\s*,\s*/), certificates, authorization };
+  if (authorization && !certificates && !(options.plaintextLogin ?? variable('PLAINTEXT_LOGIN')?.toLowerCase() === 'true')) {
+    throw new TypeError('set certificates, too: credentials are sent only over encrypted connections, unless you set plaintextLogin');
+  }
+  return { addresses: addresses.trim().replace(/,$/, '').split(/\s*,\s*/), certificates, authorization, rack: options.rack ?? variable('RACK') };
 }
 
 /** None if an address is given, because certificates are valid for one cluster only. */

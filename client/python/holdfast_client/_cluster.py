@@ -27,6 +27,8 @@ class Cluster:
         password: str | None = None,
         api_key: str | None = None,
         token: str | Callable[[], str] | None = None,
+        plaintext_login: bool | None = None,
+        rack: str | None = None,
         timeout: float = 30,
         on_send: OnSend | None = None,
         around_receive: AroundReceive | None = None,
@@ -67,8 +69,16 @@ class Cluster:
         folder = certificates or self._variable("CERTIFICATES") or stored.get("certificates")
         self._certificates = Path(folder).absolute() if folder else None
         self._tls = read_certificates(self._certificates) if self._certificates else None
-        if self._login and not folder:
-            raise ValueError("set certificates, too: credentials are sent only over encrypted connections")
+        if plaintext_login is None:
+            plaintext_login = (self._variable("PLAINTEXT_LOGIN") or "").lower() == "true"
+        if self._login and not folder and plaintext_login is not True:
+            raise ValueError(
+                "set certificates, too: credentials are sent only over encrypted connections, "
+                "unless you set plaintext_login"
+            )
+        if rack is not None and not isinstance(rack, str):
+            raise TypeError(f"rack must be a str, not {rack!r}")
+        self._rack = self._variable("RACK") if rack is None else rack
 
     def _variable(self, name: str) -> str | None:
         return os.environ.get(f"HOLDFAST_{name}", "").strip() or None

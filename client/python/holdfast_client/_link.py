@@ -23,6 +23,8 @@ SILENCE_SECONDS = 10
 ATTEMPT_SECONDS = 30
 GRACE_SECONDS = 2  # for the attempt that runs at a deadline, whose error says more than a timeout
 _WARNING_SECONDS = 10
+_REDIRECT_SECONDS = 30  # after a node has named another one in the rack, a stream can use any node for this time
+_IN_RACK = -1  # the number of that node
 # The outcome of these refusals covers the earlier attempts.
 TRANSACTION_ENDS = ("PRODUCER_FENCED", "TRANSACTION_EXPIRED", "TRANSACTION_NOT_FOUND", "TRANSACTION_NOT_OPEN")
 
@@ -41,6 +43,8 @@ class Link:
         self._warned = -math.inf
         self._cluster, self._is_shared, self._pid = cluster, is_shared, os.getpid()
         self._node = cluster._last_answered
+        self._rack_address: str | None = None
+        self._redirect_from = -math.inf
         self._channels: dict[int, AnyChannel] = {}
         self._answered: weakref.WeakKeyDictionary[AnyChannel, float] = weakref.WeakKeyDictionary()
         weakref.finalize(self, _close_all, self._channels).atexit = False  # type: ignore[misc]
@@ -52,7 +56,7 @@ class Link:
     def connect(self, timeout: float = CONNECT_SECONDS, idle_max: float = math.inf) -> AnyChannel:
         """Tries a new or idle connection before it carries a request, so that its failure has a known outcome."""
         self._check_open("NOT_APPLIED")
-        node = self._node
+        node = _IN_RACK if self._rack_address else self._node
         channel = self._channels.get(node) or self._open(node)
         if monotonic() - self._answered.get(channel, -math.inf) >= idle_max:
             try:
@@ -121,7 +125,11 @@ class Link:
                 self._drop(channel)
 
     def fail_over(self, error: HoldfastError, node: int | None = None) -> None:
-        """Chooses the next node, and pauses."""
+        """Chooses the next node, and pauses. A node in the client's rack that the error names is used at once."""
+        self._rack_address = error.details.get("rack_address")
+        if self._rack_address:
+            self._redirect_from = monotonic() + _REDIRECT_SECONDS
+            return
         if monotonic() > self._warned + _WARNING_SECONDS:
             self._warned = monotonic()
             log.warning("trying again: %s", error.message)
@@ -130,6 +138,11 @@ class Link:
         self.failures += 1
         self.closed.wait(min(max(backoff, error.retry_after or 0), 5))
         self._end_inherited_greenlet()
+
+    def rack_preference(self) -> dict[str, object] | None:
+        """For the first request of a stream of records."""
+        rack = self._cluster._rack
+        return {"rack": rack, "redirect_after": max(0, self._redirect_from - monotonic())} if rack else None
 
     def close(self) -> None:
         if not self.is_inherited:
@@ -145,7 +158,8 @@ class Link:
         if cluster._certificates:
             with suppress(ValueError):  # the files may be in the middle of a renewal
                 cluster._tls = read_certificates(cluster._certificates)
-        opened = (_proxy.ProxyChannel if _proxy.is_needed() else Channel)(cluster._addresses[node], cluster._tls)
+        address = self._rack_address or cluster._addresses[node]
+        opened = (_proxy.ProxyChannel if _proxy.is_needed() else Channel)(address, cluster._tls)
         channel = self._channels.setdefault(node, opened)
         if channel is not opened or self.closed.is_set():
             opened.close()

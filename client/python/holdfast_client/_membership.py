@@ -114,7 +114,7 @@ class Member(RecordStream):
         """A thread of gRPC runs this. It acknowledges when `acknowledge` wakes it, and else ten times a second."""
         with self._monitor:
             opening = {"previous_member_id": self._last_member_id, "paused": self._encode_paused()}
-        yield self._request + encode("ConsumeRequest", open=opening)
+        yield self._request + encode("ConsumeRequest", open={**opening, "rack": self._link.rack_preference()})
         sent, sent_deletions, is_last = 0, 0, False
 
         def can_rewind() -> bool:

@@ -157,7 +157,9 @@ class BaseReader(RecordStream):
         super().__init__(cluster, on_deleted, timeout)
 
     def _receive(self) -> None:
-        request = self._request + encode("FollowRequest", next_offsets=self._next_offsets, topic_id=self._topic_id)
+        request = self._request + encode(
+            "FollowRequest", next_offsets=self._next_offsets, topic_id=self._topic_id, rack=self._link.rack_preference()
+        )
         for response, size in self._link.stream("RecordService/Follow", iter([request])):
             self._next_offsets.update(response.next_offsets)
             self._topic_id = response.topic_id or self._topic_id
