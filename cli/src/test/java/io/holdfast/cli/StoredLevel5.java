@@ -37,6 +37,7 @@ record StoredLevel5(HoldfastClient client, String kafka) {
         client.topics().create(place, 1, 1);
         new StoredGenerations(kafka, place).write();
         new StoredArchivedIds(client, place).write();
+        new StoredUsers(client, place).write();
         prepareTwice(place);
         removeAVersion(SchemaSubjectNames.owned(place));
         client.topics().create(longTopic(place), 1, 1);
@@ -71,6 +72,7 @@ record StoredLevel5(HoldfastClient client, String kafka) {
         for (String place : PLACES) {
             new StoredGenerations(kafka, place).assertKept();
             new StoredArchivedIds(client, place).assertKept();
+            new StoredUsers(client, place).assertSource();
         }
         SchemaVersion first = client.schemas().register(SchemaSubjectNames.owned("new"), StoredSchemas.avro("a"));
         assertThat(first.version())
@@ -81,6 +83,7 @@ record StoredLevel5(HoldfastClient client, String kafka) {
     /** Checks what a backup contains too. */
     void assertKept() {
         for (String place : PLACES) {
+            new StoredUsers(client, place).assertKept();
             assertThat(client.schedules().listPrepared(place, "", 0).records())
                     .map(PreparedRecord::messageId)
                     .containsExactly("same", "same");

@@ -20,7 +20,8 @@ class PartsTest {
             "BackupHolds", "they end with the backup that runs in this cluster",
             "MirrorReports", "a running mirror repeats them every few seconds",
             "Recoveries", "they concern the replicas of this cluster",
-            "Users", "a backup or mirror must not spread secrets; SecuredRecoveryIT shows that a recovery keeps them",
+            "Users",
+                    "only on request; UserCopiesIT has the copies between secured clusters, and SecuredRecoveryIT a recovery",
             "Producers", "producers open again in another cluster; PartitionRecoveryIT has those that continue");
 
     @Test

@@ -9,6 +9,7 @@ import io.holdfast.cli.Output;
 import io.holdfast.cli.Table;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.cli.exchange.Listing;
+import io.holdfast.cli.security.Grantees;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.node.config.ConfigException;
 import java.io.IOException;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Option;
         name = "backup",
         subcommands = BackupKeyCommand.class,
         description = {
-            "Copies the records, groups, exchanges, sessions and settings of a cluster to a folder or an S3 bucket, and restores them.",
+            "Copies the records, groups, exchanges, sessions, users and settings of a cluster to a folder or an S3 bucket, and restores them.",
             "Each backup copies only the records that earlier backups in the folder do not have."
         },
         footer = {
@@ -52,14 +53,26 @@ public final class BackupCommand extends CommandGroup {
                             names = "--partial",
                             description = "Back up only the topics and groups that the user may see. Without it, the"
                                     + " backup fails unless the user may describe all topics and groups.")
-                    boolean partial)
+                    boolean partial,
+            @Option(
+                            names = "--secrets",
+                            description =
+                                    "Also back up the hashes of passwords and API keys. Needs --key-file, and a connection with TLS.")
+                    boolean secrets)
             throws IOException {
         try (HoldfastClient client = connect.connect(anyReplica.isSet());
                 BackupStore store = place.open()) {
+            if (secrets
+                    && !(store instanceof EncryptedStore && client.security().isEncrypted())) {
+                throw new ConfigException("give --key-file and certificates: secrets are copied only encrypted");
+            }
             String cluster = client.cluster().describe().id();
             BackupFolder.checkUsable(store, cluster); // before the lock is written there
             try (BackupStore.Hold hold = store.hold()) {
                 BackupRun run = new BackupRun(client, BackupFolder.openFor(store, cluster), hold, FILE_BYTES_MAX);
+                if (secrets) {
+                    run.includeSecrets();
+                }
                 Snapshot made = run.run(partial, anyReplica.isSet());
                 Output.line("backup of " + made.time() + ": "
                         + made.topics().size() + " topics, " + records(made)
@@ -250,6 +263,11 @@ public final class BackupCommand extends CommandGroup {
                             description =
                                     "Leave out the schemas. Otherwise they come with any topic, and their ids must not have other schemas in the cluster.")
                     boolean withoutSchemas,
+            @Option(
+                            names = "--without-users",
+                            description =
+                                    "Leave out the users, roles and permissions. Otherwise a restore of all topics adds those that the cluster lacks.")
+                    boolean withoutUsers,
             @Option(names = "--resume", description = "Continue an interrupted restore.") boolean resume,
             @Option(names = "--plan", description = "Only print what would change.") boolean plan)
             throws IOException {
@@ -284,6 +302,7 @@ public final class BackupCommand extends CommandGroup {
                         + " --resume");
             }
             RestorePlan planned = RestorePlan.of(client, backups, choice, keepsRecords);
+            planned.chooseUsers(withoutUsers);
             schemas.merge(backups, plan);
             planned.notes().forEach(Output::error);
             String what = choice.parts().size() + " topics of the backup of "
@@ -298,6 +317,7 @@ public final class BackupCommand extends CommandGroup {
                 Optional.ofNullable(choice.sessions())
                         .flatMap(Snapshot::sessionsText)
                         .ifPresent(Output::line);
+                planned.userChanges().forEach(one -> Output.line(Grantees.text(one.name())));
                 Output.line("would restore " + what);
             } else {
                 Output.line("restored " + new RestoreRun(client, planned).run() + " records, " + what);

@@ -193,6 +193,10 @@ final class BackupFolder {
         return new ItemFile(store, BACKUPS + id + ".sessions");
     }
 
+    ItemFile users(String id) {
+        return new ItemFile(store, BACKUPS + id + ".users");
+    }
+
     ItemFile gaps(String id) {
         return new ItemFile(store, BACKUPS + id + ".gaps");
     }
@@ -201,13 +205,16 @@ final class BackupFolder {
         return new ItemFile(store, BACKUPS + id + ".retained");
     }
 
-    /** @throws IOException if the file of the sessions or of the retained messages is missing or damaged */
+    /** @throws IOException if the file of the sessions, the retained messages or the users is missing or damaged */
     void checkItems(Snapshot snapshot) throws IOException {
         if (snapshot.sessions() != null) {
             sessions(snapshot.id()).check(snapshot.sessions());
         }
         if (snapshot.retained() != null) {
             retained(snapshot.id()).check(snapshot.retained());
+        }
+        if (snapshot.users() != null) {
+            users(snapshot.id()).check(snapshot.users());
         }
     }
 

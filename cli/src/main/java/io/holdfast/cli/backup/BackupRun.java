@@ -61,6 +61,7 @@ final class BackupRun {
     private final BackupFolder folder;
     private final BackupStore.Hold hold;
     private final BatchCopier copier;
+    private boolean withSecrets;
 
     /**
      * @param hold lock on the folder, so that no other backup writes there
@@ -71,6 +72,11 @@ final class BackupRun {
         this.folder = folder;
         this.hold = hold;
         this.copier = new BatchCopier(client, folder, hold, fileBytesMax);
+    }
+
+    /** Adds the hashes of passwords and API keys. The folder must be encrypted. */
+    void includeSecrets() {
+        withSecrets = true;
     }
 
     long copiedRecords() {
@@ -207,6 +213,7 @@ final class BackupRun {
                 .map(TopicPart::name)
                 .collect(Collectors.toSet());
         CutPart finished = source.finish(cut);
+        ItemsPart users = SavedUsers.write(client, folder.users(id), withSecrets, hold);
         return new Snapshot(
                 time,
                 List.copyOf(topics.values()),
@@ -221,6 +228,7 @@ final class BackupRun {
                 sessions,
                 retained,
                 gaps,
+                users,
                 partial,
                 finished,
                 finished == null ? null : TopicTimes.read(client, earlier, Instant.parse(finished.time())),

@@ -146,7 +146,7 @@ record RestoreChoice(
         return positions == null ? records : positions;
     }
 
-    /** The backup with the sessions and retained messages. They belong to no topic, so they come only with the whole cluster. */
+    /** The backup with the sessions, retained messages and users. They belong to no topic, so they come only with the whole cluster. */
     @Nullable
     Snapshot sessions() {
         return isWhole ? positions : null;

@@ -2,14 +2,18 @@ package io.holdfast.cli.backup;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.holdfast.cli.Output;
 import io.holdfast.cli.backup.Snapshot.Committed;
 import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
+import io.holdfast.cli.copy.OriginalUsers;
 import io.holdfast.cli.copy.Part;
 import io.holdfast.cli.copy.TargetLevel;
+import io.holdfast.cli.copy.UserCopy;
 import io.holdfast.cli.declare.CreationSettings;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.ErrorReason;
+import io.holdfast.client.Grantee;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
@@ -44,6 +48,7 @@ final class RestorePlan {
     private final Map<String, List<BackupCut.Queue>> unfinished = new LinkedHashMap<>();
 
     private final List<String> notes = new ArrayList<>();
+    private @Nullable OriginalUsers users;
 
     private RestorePlan(HoldfastClient client, BackupFolder folder, RestoreChoice choice) {
         this.client = client;
@@ -210,6 +215,30 @@ final class RestorePlan {
                 + ", so it is not from this backup");
     }
 
+    /** Without this call, the restore leaves them out. */
+    void chooseUsers(boolean leavesOut) throws IOException {
+        String obstacle = leavesOut ? "--without-users is given" : SavedUsers.obstacle(client, folder, choice);
+        if (!obstacle.isEmpty()) {
+            notes.add("left out the " + Part.USERS + ": " + obstacle);
+            return;
+        }
+        users = SavedUsers.read(folder, Objects.requireNonNull(choice.sessions()));
+        if (users.withSecrets() != null && !client.security().isEncrypted()) {
+            throw new ConfigException(
+                    "give certificates, or add --without-users: the backup has secrets, which are copied only encrypted");
+        }
+        if (users.withSecrets() == null
+                && users.grantees().values().stream()
+                        .map(Grantee::account)
+                        .anyMatch(one -> one != null && !one.secrets().id().isEmpty())) {
+            notes.add("left out the passwords and API keys: only a backup with --secrets has them");
+        }
+    }
+
+    List<UserCopy.Change> userChanges() {
+        return users == null ? List.of() : new UserCopy(client, users, false).changes(Output::error);
+    }
+
     private void noteLeftOut() {
         notes.add("left out: " + Part.NEVER_COPIED);
         if (!choice.isWhole()) {
@@ -264,7 +293,7 @@ final class RestorePlan {
     }
 
     SavedState state() {
-        return new SavedState(folder, choice, topics);
+        return new SavedState(folder, choice, topics, users);
     }
 
     /** Those that are missing or read-only. */

@@ -188,6 +188,9 @@ final class RestoreRun {
         if (backup != null && !failures.concern(CopyFailures.NO_TOPIC)) {
             printCount(Part.RETAINED, copy, backup.retained());
             printCount(Part.SESSIONS, copy, backup.sessions());
+            if (copy.written(Part.USERS) > 0) {
+                Output.line("restored " + copy.written(Part.USERS) + " users and roles");
+            }
         }
         return failures.all();
     }

@@ -7,6 +7,7 @@ import com.google.common.collect.Streams;
 import io.holdfast.cli.backup.Snapshot.Committed;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.cli.copy.Original;
+import io.holdfast.cli.copy.OriginalUsers;
 import io.holdfast.cli.copy.ScheduleCopy;
 import io.holdfast.cli.declare.ConfigText;
 import io.holdfast.cli.declare.Declarations;
@@ -34,7 +35,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param topics by their names in the backup
  */
-record SavedState(BackupFolder folder, RestoreChoice choice, Map<String, SavedTopic> topics) implements Original {
+record SavedState(
+        BackupFolder folder,
+        RestoreChoice choice,
+        Map<String, SavedTopic> topics,
+        @Nullable OriginalUsers users) implements Original {
     @Override
     public boolean isLive() {
         return false;

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param projects entries of Google Pub/Sub, by TOPIC or TOPIC/GROUP; null if there are none
  * @param sessions of MQTT; null if there are none
  * @param retained messages of MQTT; null if there are none
+ * @param users and roles, with their permissions; null if the backup has none
  * @param partial whether the backup has only what its user may see; false in backups of version 0.1, which did not check
  * @param cut null unless the cluster has taken the cut; see {@link AtomicCut}
  * @param topicTimes null without such a cut
@@ -46,6 +47,7 @@ record Snapshot(
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ItemsPart retained,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ItemsPart gaps,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ItemsPart users,
 
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean partial,
 

@@ -10,6 +10,7 @@ import io.holdfast.client.Topic;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Where a copy finds the {@link Part}s that a {@link MirroredTopic} does not have: in a cluster, or in a backup. */
 public interface Original {
@@ -48,6 +49,10 @@ public interface Original {
     default boolean listsAllGroups() {
         return false;
     }
+
+    /** Null if they are not copied. */
+    @Nullable
+    OriginalUsers users();
 
     /** The partitions of a topic. Their relay state has the routes that were removed before this call. */
     List<MirroredTopic.Partition> partitions(MirroredTopic topic);

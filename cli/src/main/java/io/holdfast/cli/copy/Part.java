@@ -22,13 +22,14 @@ public enum Part {
     /** After the queue groups, because a queue takes over its group. */
     DECLARATIONS("exchanges, queues and bindings"),
     OFFSETS("offsets of consumer groups"),
-    /** Last, because these records leave at once. */
-    UNRELAYED("records that wait for bound queues");
+    /** After all that belongs to topics, because these records leave at once. */
+    UNRELAYED("records that wait for bound queues"),
+    /** Last, so that clients can log in only when the rest is there. */
+    USERS("users and permissions");
 
     /** What no copy has. */
     public static final String NEVER_COPIED =
-            "users and permissions, the sequences of producers, message ids, leases, counts of failures,"
-                    + " temporary queues, and wills";
+            "the sequences of producers, message ids, leases, counts of failures," + " temporary queues, and wills";
 
     private final String text;
 

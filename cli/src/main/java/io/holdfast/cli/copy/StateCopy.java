@@ -68,7 +68,7 @@ public final class StateCopy {
         }
     }
 
-    /** How many retained messages or sessions the cluster has taken. */
+    /** How many retained messages, sessions, or users and roles the cluster has taken. */
     public long written(Part part) {
         return written.getOrDefault(part, 0L);
     }
@@ -96,7 +96,19 @@ public final class StateCopy {
                                         original.listsAllGroups() ? outdated : null,
                                         scope != Scope.TOPICS));
             case UNRELAYED -> forEachTopic(part, this::copyUnrelayed);
+            case USERS -> once(part, this::copyUsers);
         };
+    }
+
+    /** A pass of a mirror ends when a promotion begins. */
+    private void copyUsers() {
+        OriginalUsers users = original.users();
+        if (users != null) {
+            Runnable check = original.isLive()
+                    ? () -> client.mirrors().checkRole(topics.get(0).to().status())
+                    : () -> {};
+            written.put(Part.USERS, new UserCopy(client, users, original.isLive()).run(failures, notes, check));
+        }
     }
 
     private List<Parallel.Task> once(Part part, Runnable step) {

@@ -20,7 +20,7 @@ public final class TargetLevel {
     }
 
     /** @param ifUnknown for a user who may not describe the cluster, which the restore of a topic does not need */
-    static boolean isBelow(HoldfastClient target, int level, boolean ifUnknown) {
+    public static boolean isBelow(HoldfastClient target, int level, boolean ifUnknown) {
         try {
             return target.cluster().describe().featureLevel() < level;
         } catch (HoldfastException e) {

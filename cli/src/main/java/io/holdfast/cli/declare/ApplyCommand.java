@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
             "Creates the topics and groups of a file that the cluster does not have, and changes those that differ.",
             "It also declares the file's namespaces, exchanges, queues and bindings. What is not in the file stays as"
                     + " it is. Nothing is deleted.",
+            "Each user and role of the file gets exactly its roles, limits and permissions, and loses all others. Passwords and API keys stay.",
             "holdfast export writes such a file. You can apply a file again at any time. Exit code 1 if a change"
                     + " failed.",
             "The file can also have the definitions that RabbitMQ exports. Policies then become arguments of the"

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
+import io.holdfast.client.Grantee;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.YamlFile;
 import io.holdfast.text.Printable;
@@ -30,26 +31,39 @@ import org.jspecify.annotations.Nullable;
  *   analytics: {session-timeout: 20s}
  * namespaces:
  *   /: ...
+ * users:
+ *   billing: ...
+ * roles:
+ *   shop: ...
  * </pre>
  *
  * @param topics settings by name
  * @param queueGroups settings by name, by topic
  * @param consumerGroups settings by name
  * @param declarations see {@link DeclarationText}
+ * @param grantees the users and roles, as permissions name them: see {@link GranteeText}
  */
 record ClusterFile(
         Map<String, ObjectNode> topics,
         Map<String, Map<String, ObjectNode>> queueGroups,
         Map<String, ObjectNode> consumerGroups,
-        Declarations declarations) {
+        Declarations declarations,
+        Map<String, ObjectNode> grantees) {
     private static final String TOPICS = "topics";
     private static final String QUEUE_GROUPS = "queue-groups";
     private static final String CONSUMER_GROUPS = "consumer-groups";
     private static final String NAMESPACES = "namespaces";
+    private static final String USERS = "users";
+    private static final String ROLES = "roles";
 
     /** A file without topics and groups. */
     static ClusterFile of(Declarations declarations) {
-        return new ClusterFile(new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>(), declarations);
+        return new ClusterFile(
+                new LinkedHashMap<>(),
+                new LinkedHashMap<>(),
+                new LinkedHashMap<>(),
+                declarations,
+                new LinkedHashMap<>());
     }
 
     private static YAMLMapper mapper() {
@@ -95,21 +109,23 @@ record ClusterFile(
     }
 
     private void add(ObjectNode sections, String name) {
-        List<String> known = List.of(TOPICS, CONSUMER_GROUPS, NAMESPACES);
+        List<String> known = List.of(TOPICS, CONSUMER_GROUPS, NAMESPACES, USERS, ROLES);
         sections.fieldNames().forEachRemaining(section -> {
             if (!known.contains(section)) {
                 throw new ConfigException(
                         name + ": there is no section '" + section + "'; there are " + String.join(", ", known));
             }
         });
-        addOnce(topics, sections.get(TOPICS), name + ": " + TOPICS);
-        addOnce(consumerGroups, sections.get(CONSUMER_GROUPS), name + ": " + CONSUMER_GROUPS);
+        addOnce(topics, "", sections.get(TOPICS), name + ": " + TOPICS);
+        addOnce(consumerGroups, "", sections.get(CONSUMER_GROUPS), name + ": " + CONSUMER_GROUPS);
+        addOnce(grantees, Grantee.ROLE, sections.get(ROLES), name + ": " + ROLES);
+        addOnce(grantees, "", sections.get(USERS), name + ": " + USERS);
         DeclarationText.read(sections.path(NAMESPACES), name + ": " + NAMESPACES, declarations);
     }
 
-    private static void addOnce(Map<String, ObjectNode> all, @Nullable JsonNode section, String where) {
+    private static void addOnce(Map<String, ObjectNode> all, String prefix, @Nullable JsonNode section, String where) {
         named(section, where).forEach((name, settings) -> {
-            if (all.put(name, settings) != null) {
+            if (all.put(prefix + name, settings) != null) {
                 throw new ConfigException(where + ": '" + name + "' is in two documents: write it only once");
             }
         });
@@ -151,6 +167,19 @@ record ClusterFile(
         root.put(CONSUMER_GROUPS, consumerGroups);
         if (!declarations.isEmpty()) {
             root.put(NAMESPACES, DeclarationText.json(declarations));
+        }
+        Map<String, ObjectNode> roles = new LinkedHashMap<>();
+        Map<String, ObjectNode> users = new LinkedHashMap<>();
+        grantees.forEach((name, text) -> {
+            if (name.startsWith(Grantee.ROLE)) {
+                roles.put(name.substring(Grantee.ROLE.length()), text);
+            } else {
+                users.put(name, text);
+            }
+        });
+        if (!grantees.isEmpty()) {
+            root.put(ROLES, roles);
+            root.put(USERS, users);
         }
         return mapper().writeValueAsString(root);
     }

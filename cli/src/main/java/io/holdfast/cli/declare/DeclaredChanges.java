@@ -81,6 +81,11 @@ final class DeclaredChanges {
             found.changes.addAll(declarations.changes());
             found.unchanged += declarations.unchanged();
         }
+        if (!file.grantees().isEmpty()) {
+            List<Change> grantees = GranteeChanges.between(client, file.grantees());
+            found.changes.addAll(grantees);
+            found.unchanged += file.grantees().size() - grantees.size();
+        }
         return found;
     }
 

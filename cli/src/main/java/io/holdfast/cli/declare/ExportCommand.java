@@ -6,6 +6,7 @@ import io.holdfast.cli.AnyReplicaOption;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.copy.SchemaCopy;
+import io.holdfast.cli.security.Grantees;
 import io.holdfast.cli.security.Visibility;
 import io.holdfast.client.ConsumerGroup;
 import io.holdfast.client.DeclaredQueue;
@@ -45,6 +46,9 @@ public final class ExportCommand implements Callable<Integer> {
             description = "Print only the topics and groups that the user may see. Without it, the"
                     + " command fails unless the user may describe all topics and groups.")
     boolean partial;
+
+    @Option(names = "--users", description = "Also print the users and roles with their permissions, but no secrets.")
+    boolean users;
 
     @Mixin
     AnyReplicaOption anyReplica = new AnyReplicaOption();
@@ -100,6 +104,10 @@ public final class ExportCommand implements Callable<Integer> {
         }
         for (ConsumerGroup group : client.consumerGroups().list()) {
             file.consumerGroups().put(group.name(), settings(group.config()));
+        }
+        if (users) {
+            Grantees.read(client, false)
+                    .forEach((name, one) -> file.grantees().compute(name, (key, none) -> GranteeText.write(one)));
         }
         return file;
     }

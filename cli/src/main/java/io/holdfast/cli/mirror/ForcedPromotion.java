@@ -32,7 +32,7 @@ record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
                 Part.text(SlowCopy.PARTS)
                         + " are those of the mirror's last pass over them, about 30 s before its end."
                         + " A scheduled record that was delivered or cancelled since is delivered."
-                        + " Producers are asked about the prepared records whose commits the log lacks. Only a mirror of '*' has retained messages and sessions");
+                        + " Producers are asked about the prepared records whose commits the log lacks. Only a mirror of '*' has retained messages and sessions, and only one with --users has users");
         return isComplete;
     }
 

@@ -38,17 +38,28 @@ public final class MirrorCommand extends CommandGroup {
             @Mixin TopicChoice choice,
             @Option(names = "--replicas", paramLabel = "N", description = "Of new topics. Default: that of the target.")
                     int replicas,
+            @Option(
+                            names = "--users",
+                            description =
+                                    "Also copy users, roles and permissions. Those that the target has created itself stay as they are.")
+                    boolean users,
+            @Option(
+                            names = "--secrets",
+                            description =
+                                    "With --users: also copy the hashes of passwords and API keys. Both connections must use TLS. A mirror without it removes the copied ones.")
+                    boolean secrets,
             @Option(names = "--plan", description = PLAN) boolean plan)
             throws IOException, InterruptedException {
         try (MirrorSource source = from.open();
                 HoldfastClient client = connect.connect()) {
             choice.leaveOutOwnFallback(client);
+            UserChoice userChoice = UserChoice.of(users, secrets, source, client);
             if (plan) {
-                return new MirrorPlan(client, source, choice, false).print(false) ? 0 : 1;
+                return new MirrorPlan(client, source, choice, false).print(false, userChoice) ? 0 : 1;
             }
             Notes notes = new Notes();
             FirstCopy progress = new FirstCopy(notes);
-            try (MirrorRun run = new MirrorRun(client, source, choice, replicas, notes)) {
+            try (MirrorRun run = new MirrorRun(client, source, choice, replicas, userChoice, notes)) {
                 while (true) {
                     run.round();
                     progress.show(run);
@@ -76,7 +87,7 @@ public final class MirrorCommand extends CommandGroup {
 
     @Command(
             description = {
-                "Compares topics with their source: records, settings, the positions of groups, declared queues, scheduled and prepared records, and snapshots; with '*' also MQTT's sessions and retained messages. It changes nothing. The source can be in use, and the topics can be promoted.",
+                "Compares topics with their source: records, settings, the positions of groups, declared queues, scheduled and prepared records, and snapshots; with '*' also MQTT's sessions and retained messages; and users if a mirror has copied some. It changes nothing. The source can be in use, and the topics can be promoted.",
                 "",
                 "Exit code 1 if there are differences. It prints the first 100."
             })
@@ -153,7 +164,10 @@ public final class MirrorCommand extends CommandGroup {
             choice.leaveOutOwnFallback(client);
             boolean checksRetention = source.client() == null && !appliesRetention;
             if (plan) {
-                return new MirrorPlan(client, source, choice, checksRetention).print(true) ? 0 : 1;
+                return new MirrorPlan(client, source, choice, checksRetention)
+                                .print(true, UserChoice.asCopied(source, client))
+                        ? 0
+                        : 1;
             } else {
                 try (PlannedPromotion promotion = new PlannedPromotion(
                         client,

@@ -3,7 +3,10 @@ package io.holdfast.cli.mirror;
 import com.google.common.collect.Streams;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.RemoteStorage;
+import io.holdfast.cli.copy.OriginalUsers;
 import io.holdfast.cli.copy.SchemaCopy;
+import io.holdfast.cli.copy.UserCopy;
+import io.holdfast.cli.security.Grantees;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -22,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Prints what a copy or a planned promotion would do. */
 record MirrorPlan(HoldfastClient client, MirrorSource source, TopicChoice choice, boolean checksRetention) {
     /** Returns whether nothing is in the way. */
-    boolean print(boolean promotes) throws IOException {
+    boolean print(boolean promotes, UserChoice users) throws IOException {
         Notes notes = new Notes();
         DescribedTopics targets = DescribedTopics.ofTarget(client, choice);
         DescribedTopics sources = source.describe(choice, notes);
@@ -54,7 +57,15 @@ record MirrorPlan(HoldfastClient client, MirrorSource source, TopicChoice choice
             Output.line("would copy the offsets of consumer group " + group
                     + (active.contains(group) ? ", once its members have stopped" : ""));
         }
-        new SourceState(client, source, choice, notes).leftOut().forEach(Output::error);
+        SourceState state = new SourceState(client, source, choice, notes, users);
+        OriginalUsers original = users == UserChoice.NONE ? null : state.users();
+        if (original != null) {
+            new UserCopy(client, original, true)
+                    .changes(Output::error)
+                    .forEach(one -> Output.line(
+                            (one.wanted() == null ? "would delete " : "would copy ") + Grantees.text(one.name())));
+        }
+        state.leftOut().forEach(Output::error);
         obstacles.forEach((topic, why) -> Output.line("cannot copy topic " + topic + ": " + why));
         return printSchemas() && obstacles.isEmpty();
     }

@@ -57,7 +57,13 @@ final class MirrorRun implements AutoCloseable {
     private boolean isPromoting;
 
     /** @param replicas of new topics; 0 for the default */
-    MirrorRun(HoldfastClient client, MirrorSource source, TopicChoice choice, int replicas, Notes notes) {
+    MirrorRun(
+            HoldfastClient client,
+            MirrorSource source,
+            TopicChoice choice,
+            int replicas,
+            UserChoice users,
+            Notes notes) {
         this.client = client;
         this.source = source;
         this.choice = choice;
@@ -65,8 +71,9 @@ final class MirrorRun implements AutoCloseable {
         this.notes = notes;
         schemas = new SchemaGate(client, source, choice);
         reader = new RecordReader(source, schemas);
-        state = new SourceState(client, source, choice, notes);
-        slow = new SlowCopy(new SourceState(client, source, choice, notes, () -> schemas.awaitCopied(SCHEMA_WAIT)));
+        state = new SourceState(client, source, choice, notes, users);
+        slow = new SlowCopy(
+                new SourceState(client, source, choice, notes, users, () -> schemas.awaitCopied(SCHEMA_WAIT)));
     }
 
     /** Lets rounds include the topics whose promotion has begun. */

@@ -59,9 +59,10 @@ final class PlannedPromotion implements AutoCloseable {
         this.source = source;
         this.choice = choice;
         this.waits = waits;
-        run = new MirrorRun(client, source, choice, 0, notes);
+        UserChoice users = UserChoice.asCopied(source, client);
+        run = new MirrorRun(client, source, choice, 0, users, notes);
         run.setPromoting();
-        state = new SourceState(client, source, choice, notes);
+        state = new SourceState(client, source, choice, notes, users);
     }
 
     void run() throws IOException, InterruptedException {

@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.holdfast.cli.copy.CopiedTopic;
 import io.holdfast.cli.copy.CopyFailures;
 import io.holdfast.cli.copy.Original;
+import io.holdfast.cli.copy.OriginalUsers;
 import io.holdfast.cli.copy.Pages;
 import io.holdfast.cli.copy.Part;
 import io.holdfast.cli.copy.StateCopy;
@@ -25,18 +26,25 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The source of a mirror as an {@link Original}. Kafka has only offsets. Any thread.
  *
  * @param awaitSchemas runs after each read of messages that are in no log
  */
-record SourceState(HoldfastClient target, MirrorSource source, TopicChoice choice, Notes notes, Runnable awaitSchemas)
+record SourceState(
+        HoldfastClient target,
+        MirrorSource source,
+        TopicChoice choice,
+        Notes notes,
+        UserChoice userChoice,
+        Runnable awaitSchemas)
         implements Original {
 
     /** For callers that copy no messages, or that have copied the schemas of a source without writers. */
-    SourceState(HoldfastClient target, MirrorSource source, TopicChoice choice, Notes notes) {
-        this(target, source, choice, notes, () -> {});
+    SourceState(HoldfastClient target, MirrorSource source, TopicChoice choice, Notes notes, UserChoice users) {
+        this(target, source, choice, notes, users, () -> {});
     }
 
     /** Copies those of the parts that the source has. */
@@ -65,7 +73,8 @@ record SourceState(HoldfastClient target, MirrorSource source, TopicChoice choic
             return List.of(
                     "left out: users and permissions, the state of producers, and the positions of share groups");
         }
-        List<String> lines = new ArrayList<>(List.of("left out: " + Part.NEVER_COPIED));
+        List<String> lines = new ArrayList<>(
+                List.of("left out: " + (userChoice == UserChoice.NONE ? Part.USERS + ", " : "") + Part.NEVER_COPIED));
         if (!choice.isWhole()) {
             lines.add(
                     "left out: the retained messages and sessions of MQTT, and the namespaces and consumer groups that use none of the topics. They come only with the pattern '*'");
@@ -142,6 +151,11 @@ record SourceState(HoldfastClient target, MirrorSource source, TopicChoice choic
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    @Override
+    public @Nullable OriginalUsers users() {
+        return userChoice.read(cluster());
     }
 
     @Override

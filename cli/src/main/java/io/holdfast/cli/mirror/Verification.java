@@ -3,10 +3,13 @@ package io.holdfast.cli.mirror;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Sets;
 import io.holdfast.cli.Output;
+import io.holdfast.cli.copy.OriginalUsers;
 import io.holdfast.cli.copy.Parallel;
 import io.holdfast.cli.copy.Part;
 import io.holdfast.cli.copy.SchemaCopy;
+import io.holdfast.cli.copy.UserCopy;
 import io.holdfast.cli.mirror.Mismatches.Value;
+import io.holdfast.cli.security.Grantees;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -95,10 +98,24 @@ record Verification(Sides sides, Duration patience) {
                 () -> new DeclarationComparison(topics, sides.choice().isWhole())
                         .compare(source.exchanges(), target.exchanges(), found);
             case OFFSETS -> () -> compareOffsets(topics, found);
+            case USERS -> () -> compareUsers(source, found);
             case NUMBERS -> () -> {}; // each cluster forgets idle producers by itself
             case GAPS -> () -> {}; // the comparison of the records finds them
             case FORMER_SUBJECTS, UNRELAYED -> () -> {}; // they serve the relay, which uses them up after the promotion
         };
+    }
+
+    private void compareUsers(HoldfastClient source, Mismatches found) {
+        OriginalUsers users =
+                UserChoice.asCopied(sides.source(), sides.target()).read(source);
+        if (users != null) {
+            for (UserCopy.Change one : new UserCopy(sides.target(), users, true).changes(sides.notes()::once)) {
+                found.add(
+                        Grantees.text(one.name()),
+                        Value.of(one.wanted() == null ? null : "present"),
+                        Value.of(one.present() == null ? null : one.wanted() == null ? "present" : "different"));
+            }
+        }
     }
 
     private void compareMergedSchemas(Mismatches found) {

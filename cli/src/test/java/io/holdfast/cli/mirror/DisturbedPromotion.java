@@ -28,7 +28,7 @@ public final class DisturbedPromotion {
                     .map(name -> new CopiedTopic(originals.describe(name), mirrors.describe(name)))
                     .toList();
             disturbance.run();
-            assertThat(new SourceState(target, source, new TopicChoice(), new Notes())
+            assertThat(new SourceState(target, source, new TopicChoice(), new Notes(), UserChoice.NONE)
                             .copy(copies, EnumSet.allOf(Part.class))
                             .all())
                     .isEmpty();

@@ -18,7 +18,7 @@ public final class SteppedMirror implements AutoCloseable {
         this.target = target;
         source = new HoldfastSource(HoldfastClient.connect(sourceAddress));
         choice.patterns = List.of(pattern);
-        run = new MirrorRun(target, source, choice, 0, new Notes());
+        run = new MirrorRun(target, source, choice, 0, UserChoice.NONE, new Notes());
         gate = new SchemaGate(target, source, choice);
     }
 
@@ -57,7 +57,8 @@ public final class SteppedMirror implements AutoCloseable {
     }
 
     private SourceState state() {
-        return new SourceState(target, source, choice, new Notes(), () -> gate.awaitCopied(Duration.ZERO));
+        return new SourceState(
+                target, source, choice, new Notes(), UserChoice.NONE, () -> gate.awaitCopied(Duration.ZERO));
     }
 
     @Override

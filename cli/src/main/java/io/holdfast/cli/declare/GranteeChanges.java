@@ -1,0 +1,67 @@
+package io.holdfast.cli.declare;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
+import io.holdfast.cli.declare.DeclaredChanges.Change;
+import io.holdfast.cli.security.Grantees;
+import io.holdfast.client.Grantee;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Permission;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The changes after which the users and roles of a file have exactly its roles, limits and permissions. */
+final class GranteeChanges {
+    private GranteeChanges() {}
+
+    /** The caller's own user comes last, because the change may take its permissions. */
+    static List<Change> between(HoldfastClient client, Map<String, ObjectNode> file) {
+        Map<String, Grantee> present = Grantees.read(client, false);
+        String caller = client.security().caller();
+        List<Change> changes = new ArrayList<>();
+        List<Change> own = new ArrayList<>();
+        file.forEach((name, text) -> {
+            Grantee before = present.get(name);
+            Grantee after = GranteeText.read(name, text, before, Grantees.text(name));
+            boolean isNothing = after.account() == null && after.permissions().isEmpty();
+            if (before == null ? !isNothing : !before.equals(after)) {
+                (name.equals(caller) ? own : changes)
+                        .add(new Change(text(before, after), () -> {}, () -> Grantees.write(client, before, after)));
+            }
+        });
+        changes.addAll(own);
+        return changes;
+    }
+
+    private static String text(@Nullable Grantee before, Grantee after) {
+        StringBuilder text =
+                new StringBuilder(before == null ? "create " : "update ").append(Grantees.text(after.name()));
+        ObjectNode now = GranteeText.settings(after);
+        ObjectNode earlier = before == null ? now.objectNode() : GranteeText.settings(before);
+        Set<String> keys = new TreeSet<>();
+        now.fieldNames().forEachRemaining(keys::add);
+        earlier.fieldNames().forEachRemaining(keys::add);
+        for (String key : keys) {
+            if (!now.path(key).equals(earlier.path(key))) {
+                text.append(", ")
+                        .append(key)
+                        .append(before == null ? " " : " " + value(earlier, key) + " -> ")
+                        .append(value(now, key));
+            }
+        }
+        Set<Permission> held = before == null ? Set.of() : before.permissions();
+        GranteeText.lines(Sets.difference(held, after.permissions()))
+                .forEach(line -> text.append(", revoke ").append(line));
+        GranteeText.lines(Sets.difference(after.permissions(), held))
+                .forEach(line -> text.append(", grant ").append(line));
+        return text.toString();
+    }
+
+    private static String value(ObjectNode settings, String key) {
+        return settings.has(key) ? settings.get(key).toString().replace("\"", "") : "none";
+    }
+}
