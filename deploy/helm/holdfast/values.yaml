@@ -67,8 +67,9 @@ certificates:
 #   preferred: whenever no other machine can take the pod.
 antiAffinity: spread
 
-# Label with the zone of a machine. Pods are spread over the zones. Replicas of a partition are spread over them only if
-# node.rack is set.
+# Label with the zone of a machine. Pods are spread over the zones. If a pod has this label too, it is the node's rack: replicas
+# are then spread over the zones, and clients can read in their own. From version 1.35 on, Kubernetes gives each pod the labels
+# topology.kubernetes.io/zone and /region of its machine. Otherwise an admission policy must copy the label when the pod is bound.
 topologyKey: topology.kubernetes.io/zone
 
 mirror:

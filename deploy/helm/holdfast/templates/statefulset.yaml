@@ -63,11 +63,18 @@ spec:
             - |
               export HOLDFAST_NODE_ID=$(( ${POD_NAME##*-} + 1 ))
               export HOLDFAST_NODE_HOST=$POD_NAME.{{ .Release.Name }}-nodes.{{ .Release.Namespace }}.svc
+              [ -n "$HOLDFAST_NODE_RACK" ] || echo "the node has no rack: its pod has no label {{ .Values.topologyKey }}. See topologyKey in the chart's values"
               exec /opt/holdfast/holdfast server
           env:
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            {{- range $name, $value := include "holdfast.environment" . | fromJson }}
+            {{- $environment := include "holdfast.environment" . | fromJson }}
+            {{- if not (hasKey $environment "HOLDFAST_NODE_RACK") }}
+            # Empty if the pod lacks the label.
+            - name: HOLDFAST_NODE_RACK
+              valueFrom: { fieldRef: { fieldPath: "metadata.labels['{{ .Values.topologyKey }}']" } }
+            {{- end }}
+            {{- range $name, $value := $environment }}
             - name: {{ $name }}
               value: {{ include "holdfast.quoted" $value }}
             {{- end }}
