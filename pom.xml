@@ -165,6 +165,7 @@
         </exclusions>
       </dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.11.1</version></dependency>
+      <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>0.9.6</version></dependency>
       <!-- Parsers of schemas, without the libraries for container files and code generation. -->
       <dependency>
         <groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>1.12.2</version>

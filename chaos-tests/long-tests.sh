@@ -15,7 +15,7 @@ cd "$root"
 # These would choose another server, another engine or fewer tests.
 unset AMQP_URL MQTT_PORT NATS_SERVER STOMP_PORT SERVER NODES VERSIONS HOLDFAST_PARTITIONS_ENGINE
 
-steps="amqp mqtt stomp nats librdkafka kafka serializers rocketmq rocketmq-e2e pulsar pulsar-suite histories fuzz docker chart packages systemd spring-boot machines long-forms copies search life soak-ratis soak-shared"
+steps="amqp mqtt stomp nats librdkafka kafka serializers rocketmq rocketmq-e2e pulsar pulsar-suite histories keycloak fuzz docker chart packages systemd spring-boot machines long-forms copies search life soak-ratis soak-shared"
 changes=$({ git diff --binary HEAD; git ls-files --others --exclude-standard | git hash-object --stdin-paths; } | cksum)
 results=chaos-runs/long-tests-$(git rev-parse --short=12 HEAD)-${changes%% *}
 
@@ -71,6 +71,11 @@ describe() {
       about="random histories on Kafka, Pulsar and RocketMQ, and on Holdfast"
       need_namespaces
       need "the packages curl and iproute2" which curl ip ;;
+    keycloak)
+      about="logins with the tokens of a real Keycloak"
+      need_namespaces
+      need "the packages iproute2 and unzip" which ip unzip
+      need "the PYTHON that chaos-tests/compat/keycloak/run.sh describes" "${PYTHON:-python3}" -c 'import confluent_kafka, fastavro' ;;
     fuzz) about="Jazzer on the parsers" ;;
     docker)
       about="the image, with the test library"
@@ -141,6 +146,7 @@ execute() {
     pulsar) SERVER=pulsar chaos-tests/compat/pulsar/programs.sh && chaos-tests/compat/pulsar/programs.sh ;;
     pulsar-suite) chaos-tests/compat/pulsar/suite.sh "$source" ;;
     histories) histories ;;
+    keycloak) chaos-tests/compat/keycloak/run.sh ;;
     fuzz) ./mvnw -pl protocols -am -Pfuzz test -DskipTests ;;
     docker)
       deploy/build-image.sh && maven_tests -pl testing -am test -Dholdfast.image=holdfast/node:local \

@@ -84,6 +84,8 @@
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
         <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-testing</artifactId><scope>test</scope></dependency>
+        <!-- Kafka's client needs it to fetch tokens. -->
+        <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.activemq</groupId><artifactId>activemq-amqp</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.activemq</groupId><artifactId>activemq-stomp</artifactId><scope>test</scope></dependency>

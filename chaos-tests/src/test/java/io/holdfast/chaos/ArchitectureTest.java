@@ -212,6 +212,8 @@ class ArchitectureTest {
                 .callMethod(Caller.class, "proven", Principal.class)
                 .orShould()
                 .callConstructor(Caller.class, Principal.class, BooleanSupplier.class)
+                .orShould()
+                .callConstructor(Caller.class, Principal.class, BooleanSupplier.class, long.class)
                 .check(classes);
     }
 

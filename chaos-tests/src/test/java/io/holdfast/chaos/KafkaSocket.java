@@ -1,5 +1,8 @@
 package io.holdfast.chaos;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.common.net.HostAndPort;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -7,6 +10,10 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import org.apache.kafka.common.message.RequestHeaderData;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -20,6 +27,20 @@ public record KafkaSocket(SocketChannel channel) implements AutoCloseable {
         SocketChannel channel = SocketChannel.open(new InetSocketAddress(address.getHost(), address.getPort()));
         channel.socket().setSoTimeout((int) RunningCluster.PATIENCE.toMillis());
         return new KafkaSocket(channel);
+    }
+
+    /** By OAUTHBEARER. */
+    KafkaSocket logIn(String token) throws IOException {
+        short version = 1;
+        send(version, new SaslHandshakeRequestData().setMechanism("OAUTHBEARER"));
+        assertThat(receive(version, new SaslHandshakeResponseData()).errorCode())
+                .isZero();
+        send(
+                version,
+                new SaslAuthenticateRequestData().setAuthBytes(("n,,\1auth=Bearer " + token + "\1\1").getBytes(UTF_8)));
+        assertThat(receive(version, new SaslAuthenticateResponseData()).sessionLifetimeMs())
+                .isPositive();
+        return this;
     }
 
     /** A request with its length. */

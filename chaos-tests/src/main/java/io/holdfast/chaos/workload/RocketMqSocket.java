@@ -146,6 +146,11 @@ public final class RocketMqSocket implements Closeable {
     /** @param key an API key. If it is empty, the certificate logs in */
     public RocketMqSocket secured(SSLContext tls, String key) throws IOException {
         connection.begin(() -> connection.startTls(tls.getSocketFactory()));
+        return withKey(key);
+    }
+
+    /** @param key an API key or a token */
+    public RocketMqSocket withKey(String key) {
         apiKey = key;
         return this;
     }
