@@ -45,17 +45,23 @@ class ClientScenariosIT {
         Packages.ofCheckout(folder).buildGoDriver();
         List<String> jvm = new ArrayList<>(NodeArchive.SHORT_RUN);
         jvm.addAll(NodeArchive.options());
-        List<String> command = new ArrayList<>(jvm);
-        command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xmx512m", "-Dlogback.configurationFile=holdfast-logback.xml", "-Dholdfast.log=ERROR"));
-        command.addAll(List.of("-cp", NodeArchive.classPath(), ClientScenarios.class.getName()));
-        command.addAll(List.of(folder.toString(), Long.toString(SEED), Boolean.toString(isLong)));
-        command.addAll(jvm);
+        List<String> arguments = List.of(folder.toString(), Long.toString(SEED), Boolean.toString(isLong));
 
-        Sandbox.run(Sandbox.command(), command, () -> false);
+        Sandbox.run(Sandbox.command(), command(ClientScenarios.class, arguments, jvm), () -> false);
 
         assertThat(Files.readString(folder.resolve("result")))
                 .as("seed %d; the history and the logs are in %s", SEED, folder)
                 .isEqualTo(ClientScenarios.PASSED);
+    }
+
+    /** @param jvm options of the scenario, which also gets them as its last arguments */
+    static List<String> command(Class<?> scenario, List<String> arguments, List<String> jvm) {
+        List<String> command = new ArrayList<>(jvm);
+        command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-Xmx512m", "-Dlogback.configurationFile=holdfast-logback.xml", "-Dholdfast.log=ERROR"));
+        command.addAll(List.of("-cp", NodeArchive.classPath(), scenario.getName()));
+        command.addAll(arguments);
+        command.addAll(jvm);
+        return command;
     }
 }

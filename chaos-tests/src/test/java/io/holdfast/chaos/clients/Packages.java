@@ -3,10 +3,12 @@ package io.holdfast.chaos.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.collect.ImmutableMap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The packages for Python, Node.js and Go of one version, with their drivers.
@@ -14,14 +16,14 @@ import java.util.List;
  * @param root has the folder {@code client} of that version
  * @param folder gets the driver of Go, and the output of commands
  */
-record Packages(Path root, Path folder) {
+public record Packages(Path root, Path folder) {
     private static final String PYTHON = "/usr/bin/python3";
 
-    static Packages ofCheckout(Path folder) {
+    public static Packages ofCheckout(Path folder) {
         return new Packages(Path.of(".."), folder);
     }
 
-    static void assumePrograms(Path folder) throws IOException, InterruptedException {
+    public static void assumePrograms(Path folder) throws IOException, InterruptedException {
         assumeTrue(
                 succeeds(folder, "sh", "-c", PYTHON + " -c 'import grpc, google.protobuf'"),
                 "needs python3-grpcio and python3-protobuf");
@@ -32,7 +34,7 @@ record Packages(Path root, Path folder) {
                 "needs Go's stubs and libraries: see docs/guide/go.md");
     }
 
-    void buildGoDriver() throws IOException, InterruptedException {
+    public void buildGoDriver() throws IOException, InterruptedException {
         run(
                 folder,
                 file("go/debian-go.sh"),
@@ -43,14 +45,22 @@ record Packages(Path root, Path folder) {
                 "holdfast.invalid/client/internal/driver");
     }
 
+    /** The command of each language's driver. */
+    public Map<String, List<String>> drivers() {
+        return ImmutableMap.of(
+                "python", List.of(PYTHON, "-B", file("python/tests/driver.py")),
+                "node", List.of("node", file("node/test/driver.mjs")),
+                "go", List.of(goDriver()));
+    }
+
     void start(AllClients clients) throws IOException {
-        clients.start("python", List.of(PYTHON, "-B", file("python/tests/driver.py")));
-        clients.start("node", List.of("node", file("node/test/driver.mjs")));
-        clients.start("go", List.of(goDriver()));
+        for (Map.Entry<String, List<String>> driver : drivers().entrySet()) {
+            clients.start(driver.getKey(), driver.getValue());
+        }
     }
 
     private String file(String name) {
-        return root.resolve("client").resolve(name).toString();
+        return root.resolve("client").resolve(name).toAbsolutePath().toString();
     }
 
     private String goDriver() {
