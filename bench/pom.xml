@@ -42,6 +42,7 @@
       <activation><property><name>!launcher</name></property></activation>
       <dependencies>
         <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><scope>test</scope></dependency>
         <!-- Peers to measure against, never a runtime dependency. -->
         <dependency><groupId>com.google.cloud</groupId><artifactId>google-cloud-pubsub</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><scope>test</scope></dependency>
