@@ -4,7 +4,7 @@
 # new node reaches its full speed sooner. The archives are valid only for the JVM and the version of Holdfast that created them, and
 # others ignore them. So run this script again after an upgrade of either.
 #
-# Takes some seconds. With Java 25 and newer, it takes about three minutes, and 2 GB of memory and disk, and runs three nodes on loopback, on
+# Takes under a minute. With Java 25 and newer, it takes about three minutes, and 2 GB of memory and disk, and runs three nodes on loopback, on
 # the ports from PORT (17400) to PORT+26.
 set -eu
 home=$(cd "$(dirname "$0")" && pwd)
