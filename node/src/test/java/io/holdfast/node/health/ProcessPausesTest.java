@@ -25,8 +25,9 @@ class ProcessPausesTest {
         public static void main(String[] arguments) throws InterruptedException {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
             try (ProcessPauses ignored = new ProcessPauses()) {
+                // Before the loop, because a busy machine can already have paused the process.
+                System.out.println(STARTED);
                 while (Pause.PROCESS.longestMs() < SHOWN_MS_MIN && System.nanoTime() - end < 0) {
-                    System.out.println(STARTED);
                     Thread.sleep(50);
                 }
             }
