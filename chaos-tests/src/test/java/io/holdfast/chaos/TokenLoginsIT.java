@@ -280,7 +280,9 @@ class TokenLoginsIT extends HealthyCluster {
                     PATIENCE,
                     () -> connections(user).isEmpty());
         } finally {
-            open.forEach(one -> catchThrowable(one::close));
+            for (AutoCloseable one : open) {
+                var unused = catchThrowable(one::close);
+            }
         }
     }
 
