@@ -383,7 +383,7 @@ public final class BackupAdmin {
                 .getRestored();
     }
 
-    private static List<byte[]> encode(List<? extends MessageLite> messages) {
+    static List<byte[]> encode(List<? extends MessageLite> messages) {
         return messages.stream().map(MessageLite::toByteArray).toList();
     }
 

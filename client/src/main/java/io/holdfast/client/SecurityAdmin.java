@@ -1,6 +1,5 @@
 package io.holdfast.client;
 
-import com.google.protobuf.MessageLite;
 import io.holdfast.client.grpc.CommonMessages;
 import io.holdfast.client.grpc.SecurityMessages;
 import io.holdfast.v1.CheckPermissionRequest;
@@ -208,11 +207,7 @@ public final class SecurityAdmin {
                 .build();
         ExportGranteesResponse response =
                 calls.repeat(SecurityServiceGrpc::newBlockingStub, service -> service.exportGrantees(request));
-        return new ExportedPage(
-                response.getGranteesList().stream()
-                        .map(MessageLite::toByteArray)
-                        .toList(),
-                response.getNextPageToken());
+        return new ExportedPage(BackupAdmin.encode(response.getGranteesList()), response.getNextPageToken());
     }
 
     /**

@@ -29,7 +29,7 @@ public enum Part {
 
     /** What no copy has. */
     public static final String NEVER_COPIED =
-            "the sequences of producers, message ids, leases, counts of failures," + " temporary queues, and wills";
+            "the sequences of producers, message ids, leases, counts of failures, temporary queues, and wills";
 
     private final String text;
 
