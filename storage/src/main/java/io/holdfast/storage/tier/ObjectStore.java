@@ -1,0 +1,36 @@
+package io.holdfast.storage.tier;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Objects with names such as {@code a/b/c}. An object is complete and durable, or it does not exist. Thread-safe. Each call can block for
+ * long, and a call that fails can still take effect, also later. {@code toString} is the place as the user named it.
+ */
+public interface ObjectStore extends Closeable {
+    void put(String name, Path file) throws IOException;
+
+    /**
+     * The stream ends early if the object does.
+     *
+     * @param bytes above 0
+     * @throws java.nio.file.NoSuchFileException if there is no such object
+     */
+    InputStream read(String name, long position, long bytes) throws IOException;
+
+    /** Has no effect if there is no such object. */
+    void delete(String name) throws IOException;
+
+    /**
+     * The names of some objects below a folder, at any depth. Empty only if it has none.
+     *
+     * @param folder ends with a slash
+     */
+    List<String> list(String folder, int namesMax) throws IOException;
+
+    /** The first parts of all names that have a slash. */
+    List<String> topFolders() throws IOException;
+}
