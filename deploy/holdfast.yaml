@@ -157,6 +157,12 @@ storage:
   scrub-interval: 168h
   # Bytes per second that this check reads.
   scrub-rate: 8MiB
+  # Records move to the tier when so many bytes of a partition are beyond its local limits. Retention deletes whole objects.
+  # 1KiB to 256MiB.
+  tier-object-size: 64MiB
+  # How long an object stays in the tier after its records were deleted, or its upload has failed. The objects of a deleted
+  # topic stay 24 times as long. With less than 30m, an upload that arrives late can leave an object behind.
+  tier-delete-after: 1h
   # Memory for the keys that are new in a partition, 24 bytes each, while it is compacted. A small pass takes less.
   # If there are more keys, compaction needs several passes.
   compaction-memory: 32MiB

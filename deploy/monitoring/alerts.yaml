@@ -143,6 +143,19 @@ groups:
         annotations:
           summary: "The state of {{ $labels.instance }} takes more than 80 % of its limit"
           description: "At the limit, new topics, groups or sessions are refused. Delete unused ones, or give the nodes more heap."
+      - alert: HoldfastTierFails
+        expr: holdfast_tier_failing_partitions > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the store of the tier, so records stay on the disks and fill them"
+          description: "Writes continue while the disks have room. For the cause, run: holdfast tier status"
+      - alert: HoldfastTierObjectDamaged
+        expr: holdfast_tier_damaged_objects > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has found a missing or damaged object in the tier"
+          description: "Its records cannot be read. For its name, run: holdfast tier status"
       - alert: HoldfastNotScrubbed
         expr: time() - holdfast_scrub_finished_millis / 1000 > 30 * 86400
         for: 1h

@@ -39,6 +39,8 @@ class TopicSettings(TypedDict, total=False):
     partitioned: bool | None
     keep_settled_for: Seconds | None
     deduplicate: bool | None
+    retain_local_for: Seconds | None
+    retain_local_bytes: int | None
 
 
 class Topic(NamedTuple):

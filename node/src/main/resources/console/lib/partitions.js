@@ -76,7 +76,7 @@ export class PartitionStates {
 
 /** The leader knows the end of the log. If there is none, the replica with the longest log does. */
 function add(states, node, status) {
-  const { partition: { topic, partition }, role, logStartOffset, highWatermark, stableOffset, oldestTransaction, bytesOnDisk, damage } = status;
+  const { partition: { topic, partition }, role, logStartOffset, highWatermark, stableOffset, oldestTransaction, bytesOnDisk, damage, tier } = status;
   // Nodes of older versions do not count.
   const records = Number(status.records ?? minus(highWatermark, logStartOffset) - Number(status.skippedOffsets ?? 0));
   const isUpperBound = status.records === undefined || status.recordsIsUpperBound;
@@ -84,8 +84,8 @@ function add(states, node, status) {
   const known = states.get(key) ?? { topic, partition, start: '0', end: '0', records: 0, isUpperBound: false, bytes: 0, replicas: [] };
   const isBetter = role === 'LEADER'
     || (!known.replicas.some((one) => one.role === 'LEADER') && minus(highWatermark, known.end) >= 0);
-  known.replicas.push({ node, role, end: highWatermark, damage });
+  known.replicas.push({ node, role, end: highWatermark, damage, tier });
   states.set(key, isBetter
-    ? { ...known, start: logStartOffset, end: highWatermark, records, isUpperBound, stableOffset, oldestTransaction, bytes: Number(bytesOnDisk) }
+    ? { ...known, start: logStartOffset, end: highWatermark, records, isUpperBound, stableOffset, oldestTransaction, tier, bytes: Number(bytesOnDisk) }
     : known);
 }

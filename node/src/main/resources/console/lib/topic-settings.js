@@ -10,6 +10,8 @@ export function retention(config) {
   const limits = [
     config.retainFor ? duration(seconds(config.retainFor)) : '',
     Number(config.retainBytes) > 0 ? `${bytes(config.retainBytes)} a partition` : '',
+    config.retainLocalFor ? `${duration(seconds(config.retainLocalFor))} on disk` : '',
+    config.retainLocalBytes === undefined ? '' : `${bytes(config.retainLocalBytes)} a partition on disk`,
     config.compaction ? 'the last record of each key' : '',
     { INTEREST: 'until all groups are done', WORK_QUEUE: 'until its group is done' }[config.settled] ?? '',
     config.keepSettledFor ? `settled records for ${duration(seconds(config.keepSettledFor))}` : '',
@@ -44,6 +46,10 @@ export const settingsFields = (config = {}) => html`
     .value=${spanValue(config.keepSettledFor)}></label>
   <label>Largest size of a partition <input name="retainBytes" placeholder="no limit, or 10GiB" ?disabled=${Boolean(config.stream)}
     .value=${sizeValue(config.retainBytes)}></label>
+  <label>Move records to the tier after <input name="retainLocalFor" placeholder="never, or 1d" ?disabled=${Boolean(config.stream)}
+    .value=${spanValue(config.retainLocalFor)}></label>
+  <label>Move records to the tier beyond <input name="retainLocalBytes" placeholder="never, or 1GiB a partition" ?disabled=${Boolean(config.stream)}
+    .value=${sizeValue(config.retainLocalBytes)}></label>
   <label>Ignore repeated message ids within <input name="dedupWindow" placeholder="never, or 1h" .value=${spanValue(config.dedupWindow)}></label>
   <label class="check"><input type="checkbox" name="compact" ?disabled=${Boolean(config.stream)} ?checked=${Boolean(config.compaction)}> Keep only the last record of each key</label>
   <label>Largest batch of records <input name="maxMessageBytes" placeholder="limit of the nodes, or 2MiB"
@@ -68,8 +74,9 @@ export function changedSettings(values, config = {}) {
     const typed = (values[name] ?? '').trim();
     set(name, typed, shown(config[name]), isNoLimit(typed) ? null : typed);
   };
-  ['retainFor', 'keepSettledFor', 'dedupWindow', 'timestampBeforeMax', 'timestampAfterMax'].forEach((name) => setLimit(name, spanValue));
-  ['retainBytes', 'maxMessageBytes'].forEach((name) => setLimit(name, sizeValue));
+  ['retainFor', 'retainLocalFor', 'keepSettledFor', 'dedupWindow', 'timestampBeforeMax', 'timestampAfterMax']
+    .forEach((name) => setLimit(name, spanValue));
+  ['retainBytes', 'retainLocalBytes', 'maxMessageBytes'].forEach((name) => setLimit(name, sizeValue));
   const subjects = (values.subjects ?? '').split(' ').filter(Boolean);
   set('subjects', subjects.join(' '), subjectsValue(config), subjects);
   set('compaction', Boolean(values.compact), Boolean(config.compaction), values.compact ? {} : null);
@@ -89,6 +96,8 @@ export function settingsOptions(changed) {
     'no-subjects': changed.subjects?.length === 0,
     'retain-for': time(changed.retainFor),
     'retain-bytes': amount(changed.retainBytes),
+    'retain-local-for': time(changed.retainLocalFor),
+    'retain-local-bytes': amount(changed.retainLocalBytes),
     'dedup-window': time(changed.dedupWindow),
     compact: Boolean(changed.compaction),
     'no-compact': changed.compaction === null,

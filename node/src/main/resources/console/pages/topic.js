@@ -9,6 +9,7 @@ import { isReadOnly, mirrorNote } from '../lib/mirrors.js';
 import { PartitionStates } from '../lib/partitions.js';
 import { produce } from '../lib/produce.js';
 import { badge, bar, empty, figure, table } from '../lib/table.js';
+import { tierSection } from '../lib/tier.js';
 import { changedSettings, deadLetterNote, produceHint, retention, settingsFields, settingsOptions } from '../lib/topic-settings.js';
 
 /** @param {import('../lib/page.js').Page} page */
@@ -62,6 +63,7 @@ export default function open(page) {
     ${states.total(name)?.records === 0 && minus(states.of(name)[0].end, 0) === 0 ? empty('No records yet.', produceHint(name)) : nothing}
     <h2>Partitions</h2>
     ${partitions.view(states.of(name), columns)}
+    ${tierSection(states.of(name))}
     <h2>Groups</h2>
     ${groups.length === 0 ? empty('No group reads this topic.') : table('Groups', groupColumns, groups, (one) => `${one.kind} ${one.group}`)}`));
 }

@@ -421,6 +421,7 @@ class ArchitectureTest {
                 "backup",
                 "compaction",
                 "scrub",
+                "tier",
                 "stream",
                 "retention",
                 "queue",

@@ -22,6 +22,7 @@ import io.holdfast.cli.security.UserCommand;
 import io.holdfast.cli.session.ConnectionCommand;
 import io.holdfast.cli.session.RetainedCommand;
 import io.holdfast.cli.session.SessionCommand;
+import io.holdfast.cli.tier.TierCommand;
 import io.holdfast.cli.transaction.TransactionCommand;
 import io.holdfast.node.NettyMachineId;
 import java.io.PrintWriter;
@@ -62,7 +63,7 @@ public final class Main extends CommandGroup {
     /** Java puts this character in place of bytes that it cannot decode. */
     private static final char UNDECODABLE = 0xfffd;
 
-    static final int EXIT_FAILED = 1;
+    public static final int EXIT_FAILED = 1;
     static final int EXIT_USAGE = 2;
     static final int EXIT_CONFIG = 3;
 
@@ -105,6 +106,7 @@ public final class Main extends CommandGroup {
             UserCommand.class,
             PermissionCommand.class,
             ScrubCommand.class,
+            TierCommand.class,
             DoctorCommand.class,
             BenchCommand.class);
 

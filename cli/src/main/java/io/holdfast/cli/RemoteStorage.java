@@ -4,7 +4,7 @@ import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
 import java.util.Optional;
 
-/** Kafka's tiered storage, whose setting a topic accepts without an effect. */
+/** Kafka's setting for tiered storage, which has no effect in a cluster without a tier, or without a local limit. */
 public final class RemoteStorage {
     private RemoteStorage() {}
 
@@ -16,6 +16,7 @@ public final class RemoteStorage {
     public static Optional<String> note(String topic, TopicConfig config) {
         return Optional.of(
                         "topic " + topic + " has remote.storage.enable, but all its records stay on the nodes' disks")
+                .filter(text -> !config.hasLocalLimit())
                 .filter(text -> Boolean.parseBoolean(config.kafkaSettings().get("remote.storage.enable")));
     }
 }

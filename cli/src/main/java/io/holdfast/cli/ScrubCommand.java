@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import com.google.common.collect.Iterables;
 import io.holdfast.client.ClusterAdmin;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.NodeDescription;
@@ -30,15 +31,21 @@ final class ScrubCommand implements Callable<Integer> {
     @Option(names = "--status", description = "Only show the last check, or the one in progress.")
     boolean statusOnly;
 
+    @Option(
+            names = "--tier",
+            description = "Also download and compare all objects of the tier. Otherwise only their indexes are read.")
+    boolean readsObjects;
+
     @Override
     public Integer call() throws InterruptedException {
         boolean well = true;
+        long objects = 0;
         try (HoldfastClient client = connect.connect()) {
             ClusterAdmin admin = client.cluster();
             List<NodeDescription> nodes = admin.describe().nodes();
             for (NodeDescription node : nodes) {
                 if (node.reachable() && !statusOnly) {
-                    admin.startScrub(node.address());
+                    admin.startScrub(node.address(), readsObjects);
                 }
             }
             Table table = new Table("NODE", "STATE", "BYTES CHECKED", "OF", "LAST ROUND", "DAMAGED");
@@ -57,13 +64,17 @@ final class ScrubCommand implements Callable<Integer> {
                         found.bytesChecked(),
                         found.bytesTotal(),
                         found.finished() != null ? found.finished().truncatedTo(ChronoUnit.SECONDS) : "-",
-                        found.damaged().size());
-                for (ScrubStatus.Damage replica : found.damaged()) {
+                        found.damaged().size() + found.damagedObjects().size());
+                objects += found.objectsChecked();
+                for (ScrubStatus.Damage replica : Iterables.concat(found.damaged(), found.damagedObjects())) {
                     damaged.row(id, replica.partition().topicId() == 0 ? "-" : replica.partition(), replica.reason());
                     well = false;
                 }
             }
             table.print();
+            if (objects > 0) {
+                Output.line("checked " + objects + " objects of the tier");
+            }
             if (!well) {
                 damaged.print();
             }

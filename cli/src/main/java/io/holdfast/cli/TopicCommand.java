@@ -8,6 +8,7 @@ import io.holdfast.client.PartitionKeys;
 import io.holdfast.client.Position;
 import io.holdfast.client.ReplicaDescription;
 import io.holdfast.client.ReplicaRole;
+import io.holdfast.client.ReplicaTier;
 import io.holdfast.client.Replication;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
@@ -169,6 +170,7 @@ final class TopicCommand extends CommandGroup {
             }
             table.print();
             new TreeMap<>(sizes).values().forEach(TopicCommand::printStableOffset);
+            new TreeMap<>(sizes).values().forEach(TopicCommand::printTier);
             new TreeMap<>(sizes).values().forEach(TopicCommand::printHolder);
             impaired.forEach((p, replication) -> Output.line("partition " + p + ": " + HealthText.of(replication)));
         }
@@ -191,6 +193,15 @@ final class TopicCommand extends CommandGroup {
                             ? "a transaction"
                             : "the transaction of '" + replica.oldestTransaction() + "'")
                     + " ends");
+        }
+    }
+
+    private static void printTier(ReplicaDescription replica) {
+        ReplicaTier tier = replica.tier();
+        if (tier != null && tier.objects() > 0) {
+            Output.line("partition " + replica.partition().partition() + ": the records before offset "
+                    + tier.localStartOffset() + " are in the tier, in " + tier.objects() + " objects with "
+                    + tier.bytes() + " bytes");
         }
     }
 

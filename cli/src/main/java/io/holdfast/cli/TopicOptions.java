@@ -73,6 +73,26 @@ public final class TopicOptions {
     Long retainBytes;
 
     @Option(
+            names = "--retain-local-for",
+            converter = Times.class,
+            paramLabel = "TIME",
+            description =
+                    "Move records that are older than this from the disks to the tier, such as 1d: see holdfast tier."
+                            + " 0s means no local limit. Default: no local limit.")
+    @Nullable
+    Duration retainLocalFor;
+
+    @Option(
+            names = "--retain-local-bytes",
+            converter = Sizes.class,
+            paramLabel = "SIZE",
+            description =
+                    "Move the oldest records to the tier when a partition has more than this on a disk, such as 1GiB."
+                            + " 0 means no local limit. Default: no local limit.")
+    @Nullable
+    Long retainLocalBytes;
+
+    @Option(
             names = "--settled",
             description = {
                 "What happens to a record after all groups have settled it. keep: it stays. interest: it is deleted.",
@@ -247,6 +267,12 @@ public final class TopicOptions {
         if (retainBytes != null) {
             config.retainBytes(retainBytes);
         }
+        if (retainLocalFor != null) {
+            config.retainLocalFor(retainLocalFor.isZero() ? null : retainLocalFor);
+        }
+        if (retainLocalBytes != null) {
+            config.retainLocalBytes(retainLocalBytes == 0 ? null : retainLocalBytes);
+        }
         if (settled != null) {
             config.settled(SettledRetention.valueOf(settled.name().toUpperCase(Locale.ROOT)));
         }
@@ -349,6 +375,12 @@ public final class TopicOptions {
         }
         if (config.retainBytes() > 0) {
             text.append(", at most ").append(config.retainBytes()).append(" bytes a partition");
+        }
+        if (config.retainLocalFor() != null) {
+            text.append(", on disk for ").append(TimeSpans.text(config.retainLocalFor()));
+        }
+        if (config.retainLocalBytes() != null) {
+            text.append(", ").append(config.retainLocalBytes()).append(" bytes a partition on disk");
         }
         if (config.rejectWhenFull()) {
             text.append(", refuses records when full");

@@ -29,6 +29,7 @@ public record BackupCut(
      * @param unrelayed ranges that may not have reached the queues of their subjects
      * @param relayState opaque, for {@link BackupCuts#restoreUnrelayed(TopicPartition, List, byte[])}; may be empty
      * @param numbers opaque, for {@link MirrorAdmin#copyNumbers}; may be empty
+     * @param localStart the records before it are only in the tier; 0 if there are none
      */
     public record Partition(
             long start,
@@ -39,7 +40,21 @@ public record BackupCut(
             List<Long> unrelayed,
             Schedule schedule,
             byte[] relayState,
-            byte[] numbers) {
+            byte[] numbers,
+            long localStart) {
+        /** Without records in the tier. */
+        public Partition(
+                long start,
+                long end,
+                long skipped,
+                PartitionKeys keys,
+                List<Long> uncommitted,
+                List<Long> unrelayed,
+                Schedule schedule,
+                byte[] relayState,
+                byte[] numbers) {
+            this(start, end, skipped, keys, uncommitted, unrelayed, schedule, relayState, numbers, 0);
+        }
 
         /** Without the state of a relay, and without numbers. */
         public Partition(

@@ -204,10 +204,17 @@ public final class ClusterAdmin {
      * @param address host:port
      */
     public ScrubStatus startScrub(String address) {
+        return startScrub(address, false);
+    }
+
+    /** @param readsObjects whether the node also downloads all objects of the partitions that it leads */
+    public ScrubStatus startScrub(String address, boolean readsObjects) {
         return ClusterMessages.scrubStatus(calls.ask(
                         address,
                         ScrubServiceGrpc::newBlockingStub,
-                        service -> service.startScrub(StartScrubRequest.getDefaultInstance()))
+                        service -> service.startScrub(StartScrubRequest.newBuilder()
+                                .setReadObjects(readsObjects)
+                                .build()))
                 .getStatus());
     }
 

@@ -92,6 +92,11 @@ public final class HoldfastClient implements AutoCloseable {
         return new ClusterAdmin(calls);
     }
 
+    /** Chooses the store to which topics move their older records. */
+    public TierAdmin tier() {
+        return new TierAdmin(calls);
+    }
+
     /** Creates and deletes users, and grants permissions. */
     public SecurityAdmin security() {
         return new SecurityAdmin(calls);

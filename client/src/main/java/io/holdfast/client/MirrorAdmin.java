@@ -240,8 +240,14 @@ public final class MirrorAdmin {
      * @param batches as for {@link BackupAdmin#restore(TopicPartition, long, List)}, or none
      * @param next where the target ends afterwards
      * @param start the target deletes or skips the offsets before it
+     * @param localStart see {@link MirroredTopic.Partition}
      */
-    public record Part(long from, List<RestoredBatch> batches, long next, long start) {}
+    public record Part(long from, List<RestoredBatch> batches, long next, long start, long localStart) {
+        /** For a source without records in the tier. */
+        public Part(long from, List<RestoredBatch> batches, long next, long start) {
+            this(from, batches, next, start, 0);
+        }
+    }
 
     /** Has no effect if the partition ends at another offset than the part begins. Returns its end in either case. */
     public long copyBatches(MirroredTopic target, int partition, Part part) {
@@ -259,6 +265,7 @@ public final class MirrorAdmin {
                 .setBatches(BackupAdmin.placed(target.status().partition(partition), part.from(), part.batches()))
                 .setNextOffset(part.next())
                 .setStartOffset(part.start())
+                .setLocalStartOffset(part.localStart())
                 .build();
         String leader = target.partitions().get(partition).leader();
         return calls.call(true, leader.isEmpty() ? null : leader, channel -> send(channel, request))

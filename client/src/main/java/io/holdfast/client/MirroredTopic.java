@@ -39,6 +39,7 @@ public record MirroredTopic(
      * @param scheduled the number of scheduled records; 0 from nodes of version 0.2
      * @param relayState see {@link BackupCut.Partition}
      * @param kept a mirror keeps all records from this offset on, because they are not compacted yet or can wait for a bound queue
+     * @param localStart a copy moves only earlier records to its tier, because queue groups can need the others
      */
     public record Partition(
             String problem,
@@ -53,7 +54,40 @@ public record MirroredTopic(
             String leader,
             long scheduled,
             byte[] relayState,
-            long kept) {
+            long kept,
+            long localStart) {
+        /** For a partition without records in the tier. */
+        public Partition(
+                String problem,
+                long start,
+                long end,
+                long highWatermark,
+                long recordsEnd,
+                List<Long> skipped,
+                List<Long> unrelayed,
+                long promotedAt,
+                long missed,
+                String leader,
+                long scheduled,
+                byte[] relayState,
+                long kept) {
+            this(
+                    problem,
+                    start,
+                    end,
+                    highWatermark,
+                    recordsEnd,
+                    skipped,
+                    unrelayed,
+                    promotedAt,
+                    missed,
+                    leader,
+                    scheduled,
+                    relayState,
+                    kept,
+                    0);
+        }
+
         public Partition(
                 String problem,
                 long start,

@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A replica of a partition on one node.
  *
@@ -13,6 +15,7 @@ package io.holdfast.client;
  * @param oldestTransaction transactional id of that transaction; empty if there is none, or the caller may not see it
  * @param heldBy who keeps records from retention or compaction, as text for people; empty if nobody does, or the replica does not lead
  * @param heldFromOffset the first of these records
+ * @param tier null unless the topic has or had a local limit
  */
 public record ReplicaDescription(
         TopicPartition partition,
@@ -27,7 +30,40 @@ public record ReplicaDescription(
         long stableOffset,
         String oldestTransaction,
         String heldBy,
-        long heldFromOffset) {
+        long heldFromOffset,
+        @Nullable ReplicaTier tier) {
+    /** For a topic that does not use the tier. */
+    public ReplicaDescription(
+            TopicPartition partition,
+            ReplicaRole role,
+            long term,
+            long logStartOffset,
+            long highWatermark,
+            long appliedIndex,
+            long committedIndex,
+            long bytesOnDisk,
+            String damage,
+            long stableOffset,
+            String oldestTransaction,
+            String heldBy,
+            long heldFromOffset) {
+        this(
+                partition,
+                role,
+                term,
+                logStartOffset,
+                highWatermark,
+                appliedIndex,
+                committedIndex,
+                bytesOnDisk,
+                damage,
+                stableOffset,
+                oldestTransaction,
+                heldBy,
+                heldFromOffset,
+                null);
+    }
+
     /** For a replica whose records nobody holds. */
     public ReplicaDescription(
             TopicPartition partition,

@@ -10,13 +10,22 @@ import org.jspecify.annotations.Nullable;
  * @param bytesChecked in the present check, or else in the last one
  * @param finished end of the last complete check; null if there was none
  * @param damaged replicas with damaged data
+ * @param objectsChecked of the tier, in partitions that the node leads
+ * @param damagedObjects missing or damaged ones, and partitions whose objects could not be checked
  */
 public record ScrubStatus(
         boolean running,
         long bytesChecked,
         long bytesTotal,
         @Nullable Instant finished,
-        List<Damage> damaged) {
+        List<Damage> damaged,
+        long objectsChecked,
+        List<Damage> damagedObjects) {
+    /** Without objects. */
+    public ScrubStatus(
+            boolean running, long bytesChecked, long bytesTotal, @Nullable Instant finished, List<Damage> damaged) {
+        this(running, bytesChecked, bytesTotal, finished, damaged, 0, List.of());
+    }
 
     /**
      * A replica with damaged data.

@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * @param partitioned Pulsar's clients see a partitioned topic even if it has only one partition
  * @param keepSettledFor {@code settled} deletes no record that is younger than this. null: it deletes them at once
  * @param deduplicate the topic accepts a {@link NumberedProducer}, and drops the repeated messages of Pulsar's producers
+ * @param retainLocalFor older records move from the nodes' disks to the tier; see {@link TierAdmin}. null: no local limit by age
+ * @param retainLocalBytes the oldest records move there when a partition has more than this on a disk. null: no local limit by size
  */
 public record TopicConfig(
         int partitions,
@@ -65,7 +67,9 @@ public record TopicConfig(
         boolean ephemeral,
         boolean partitioned,
         @Nullable Duration keepSettledFor,
-        boolean deduplicate) {
+        boolean deduplicate,
+        @Nullable Duration retainLocalFor,
+        @Nullable Long retainLocalBytes) {
 
     public TopicConfig {
         subjects = List.copyOf(subjects);
@@ -191,6 +195,62 @@ public record TopicConfig(
                 false);
     }
 
+    /** Without local limits. */
+    public TopicConfig(
+            int partitions,
+            int replicas,
+            @Nullable Duration retainFor,
+            long retainBytes,
+            SettledRetention settled,
+            boolean protectUnsettled,
+            boolean rejectWhenFull,
+            @Nullable Duration dedupWindow,
+            @Nullable Compaction compaction,
+            long publishBytesPerSecond,
+            Partitioner partitioner,
+            @Nullable Integer maxMessageBytes,
+            boolean stampAppendTime,
+            @Nullable Duration timestampBeforeMax,
+            @Nullable Duration timestampAfterMax,
+            Map<String, String> kafkaSettings,
+            List<String> subjects,
+            @Nullable StreamConfig stream,
+            boolean ephemeral,
+            boolean partitioned,
+            @Nullable Duration keepSettledFor,
+            boolean deduplicate) {
+        this(
+                partitions,
+                replicas,
+                retainFor,
+                retainBytes,
+                settled,
+                protectUnsettled,
+                rejectWhenFull,
+                dedupWindow,
+                compaction,
+                publishBytesPerSecond,
+                partitioner,
+                maxMessageBytes,
+                stampAppendTime,
+                timestampBeforeMax,
+                timestampAfterMax,
+                kafkaSettings,
+                subjects,
+                stream,
+                ephemeral,
+                partitioned,
+                keepSettledFor,
+                deduplicate,
+                null,
+                null);
+    }
+
+    /** Whether older records move to the tier. */
+    public boolean hasLocalLimit() {
+        return retainLocalFor != null || retainLocalBytes != null;
+    }
+
     public static Builder builder() {
         return new Builder();
     }
@@ -220,6 +280,8 @@ public record TopicConfig(
         builder.partitioned = partitioned;
         builder.keepSettledFor = keepSettledFor;
         builder.deduplicate = deduplicate;
+        builder.retainLocalFor = retainLocalFor;
+        builder.retainLocalBytes = retainLocalBytes;
         return builder;
     }
 
@@ -247,6 +309,8 @@ public record TopicConfig(
         private boolean partitioned;
         private @Nullable Duration keepSettledFor;
         private boolean deduplicate;
+        private @Nullable Duration retainLocalFor;
+        private @Nullable Long retainLocalBytes;
 
         private Builder() {}
 
@@ -364,6 +428,16 @@ public record TopicConfig(
             return this;
         }
 
+        public Builder retainLocalFor(@Nullable Duration retainLocalFor) {
+            this.retainLocalFor = retainLocalFor;
+            return this;
+        }
+
+        public Builder retainLocalBytes(@Nullable Long retainLocalBytes) {
+            this.retainLocalBytes = retainLocalBytes;
+            return this;
+        }
+
         public TopicConfig build() {
             return new TopicConfig(
                     partitions,
@@ -387,7 +461,9 @@ public record TopicConfig(
                     ephemeral,
                     partitioned,
                     keepSettledFor,
-                    deduplicate);
+                    deduplicate,
+                    retainLocalFor,
+                    retainLocalBytes);
         }
     }
 }

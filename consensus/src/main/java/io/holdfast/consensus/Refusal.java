@@ -5,6 +5,7 @@ import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ public final class Refusal extends RuntimeException {
     private final WriteOutcome outcome;
     private final transient @Nullable Duration retryAfter;
     private final transient Map<String, String> facts;
+    private final transient @Nullable CompletableFuture<Void> awaited;
 
     public Refusal(
             ErrorReason reason,
@@ -42,7 +44,18 @@ public final class Refusal extends RuntimeException {
             String message,
             @Nullable Duration retryAfter,
             Map<String, String> facts) {
+        this(reason, outcome, message, retryAfter, facts, null);
+    }
+
+    private Refusal(
+            ErrorReason reason,
+            WriteOutcome outcome,
+            String message,
+            @Nullable Duration retryAfter,
+            Map<String, String> facts,
+            @Nullable CompletableFuture<Void> awaited) {
         super(message, null, false, false);
+        this.awaited = awaited;
         this.reason = reason;
         this.outcome = outcome;
         this.retryAfter = retryAfter;
@@ -166,5 +179,26 @@ public final class Refusal extends RuntimeException {
         return of(
                 ErrorReason.ERROR_REASON_TOPIC_READ_ONLY,
                 "use the cluster of its source, or run holdfast mirror promote: " + what + " is a read-only mirror");
+    }
+
+    /** UNAVAILABLE, for a read that has started work without which it cannot continue. */
+    public static Refusal until(CompletableFuture<Void> awaited, String message) {
+        return new Refusal(
+                ErrorReason.ERROR_REASON_UNAVAILABLE,
+                WriteOutcome.WRITE_OUTCOME_NOT_APPLIED,
+                message,
+                Duration.ofMillis(100),
+                Map.of(),
+                awaited);
+    }
+
+    /**
+     * If a failure comes from {@link #until}: completes, on a thread that must not be kept, when the read should be repeated. It never
+     * fails, and the caller may complete it. Null for any other failure.
+     */
+    public static @Nullable CompletableFuture<Void> awaited(Throwable failure) {
+        return FutureFailures.of(failure) instanceof Refusal refusal && refusal.awaited != null
+                ? refusal.awaited.copy()
+                : null;
     }
 }

@@ -19,6 +19,9 @@ final class DataFolders {
     /** The index of subjects. It checks itself against the logs, so it needs no owner. */
     static final String SUBJECTS = "subjects";
 
+    /** Objects on their way to the tier. It is emptied at each start. */
+    static final String TIER = "tier";
+
     /** The folders that writes wait for. */
     static final List<String> FLUSHED = List.of(RAFT, JOURNAL, PARTITIONS, STATE);
 

@@ -19,6 +19,7 @@ import io.holdfast.consensus.ratis.host.RatisHost;
 import io.holdfast.consensus.ratis.journal.RatisJournal;
 import io.holdfast.consensus.ratis.transport.TransportTls;
 import io.holdfast.consensus.schedule.ScheduleResources;
+import io.holdfast.consensus.tier.ObjectCache;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.node.config.ConfigException;
@@ -42,6 +43,7 @@ import io.holdfast.node.replica.LocalReplicas;
 import io.holdfast.node.replica.ReplicaRecoveries;
 import io.holdfast.node.replica.ReplicaSeals;
 import io.holdfast.node.replica.RoomRules;
+import io.holdfast.node.tier.TierStores;
 import io.holdfast.record.WallClock;
 import io.holdfast.storage.journal.JournalHealth;
 import io.holdfast.storage.journal.JournalSettings;
@@ -59,6 +61,8 @@ final class NodeGroups {
     final ParentGates gates;
     final ImagePolicies policies;
     final PartitionHost partitions;
+    final TierStores tier;
+    final ObjectCache objects;
     final LocalReplicas replicas;
     private final GroupEvents events;
     private final RatisHost raft;
@@ -126,6 +130,10 @@ final class NodeGroups {
 
         gates = new ParentGates(state);
         policies = new ImagePolicies(state, gates);
+        tier = steps.started("store of the tier", new TierStores(state));
+        objects = steps.started(
+                "reads of the tier",
+                new ObjectCache(tier::current, base.memory.share(MemoryUse.TIER_READS), threads.timer));
         partitions = new PartitionHost(
                 base.data.resolve(DataFolders.PARTITIONS),
                 base.tables,
@@ -136,7 +144,7 @@ final class NodeGroups {
                 state::apiAddress,
                 WallClock::millis,
                 threads.timer,
-                components(base, state, policies),
+                components(base, state, policies, objects),
                 new PartitionSettings(
                         config.segmentBytesMax(),
                         Math.min(1 << 20, config.limits().batchBytesMax()),
@@ -246,7 +254,8 @@ final class NodeGroups {
         return RaftFolder.of(data.resolve(DataFolders.RAFT), GroupId.METADATA);
     }
 
-    private static PartitionComponents components(NodeFoundation base, ClusterState state, ImagePolicies policies) {
+    private static PartitionComponents components(
+            NodeFoundation base, ClusterState state, ImagePolicies policies, ObjectCache objects) {
         NodeThreads threads = base.threads;
         return new PartitionComponents(
                 new QueueResources(
@@ -261,6 +270,7 @@ final class NodeGroups {
                         threads.requests,
                         WallClock::millis,
                         base.registry.histogram("holdfast.schedule.lateness.millis")::update),
+                objects,
                 topicId -> state.image().topicIncludingDeleted(topicId));
     }
 }

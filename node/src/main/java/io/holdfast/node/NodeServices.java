@@ -46,6 +46,7 @@ import io.holdfast.node.subject.live.LiveLinks;
 import io.holdfast.node.subject.router.Router;
 import io.holdfast.node.subject.service.SubjectServices;
 import io.holdfast.node.thinclient.RecordServices;
+import io.holdfast.node.tier.TierServices;
 import io.holdfast.node.transaction.TransactionGate;
 import io.holdfast.node.transaction.TransactionServices;
 import io.holdfast.record.WallClock;
@@ -149,7 +150,11 @@ final class NodeServices {
         steps.started("schedules", new ScheduleServices(node, log.appends(), WallClock::millis));
         steps.started("backups", new BackupServices(node, log, coordination.pauses()));
         MirrorServices.add(node, log, consumerGroups.mirrored());
-        steps.started("scrub", new ScrubServices(node, base.identity, base.tables, groups::journals));
+        steps.started(
+                "tier",
+                new TierServices(
+                        node, groups.tier, groups.objects, log.holders(), base.data.resolve(DataFolders.TIER)));
+        steps.started("scrub", new ScrubServices(node, base.identity, base.tables, groups::journals, groups.tier));
         steps.started(
                 "compaction",
                 new Compactor(

@@ -2,7 +2,7 @@ package io.holdfast.cli.backup;
 
 import io.holdfast.cli.local.IncidentalFiles;
 import io.holdfast.cli.local.LocalCluster;
-import io.holdfast.node.config.ConfigException;
+import io.holdfast.node.tier.Bucket;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -16,34 +16,19 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkRequest;
-import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
-import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.core.sync.ResponseTransformer;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.S3ClientBuilder;
-import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
-import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Backups under a prefix of a bucket, in S3 or a compatible store. Finds credentials as AWS tools do, in environment variables, profiles
- * and roles. Reads and writes through a local folder for temporary files, with one file at a time for each thread, so that it can repeat a
- * transfer that failed.
+ * Backups in a bucket. Reads and writes through a local folder for temporary files, with one file at a time for each thread, so that it can
+ * repeat a transfer that failed.
  */
 final class BucketStore implements BackupStore {
-    private static final String SCHEME = "s3://";
-    private static final int NOT_FOUND = 404;
-
-    private final S3Client s3;
-    private final String bucket;
-    private final String prefix;
+    private final Bucket bucket;
     private final Duration forgottenAfter;
     /** Temporary files of this process. No other user can read them. */
     private final Path local;
@@ -62,7 +47,7 @@ final class BucketStore implements BackupStore {
     }
 
     static boolean isBucket(String place) {
-        return place.startsWith(SCHEME);
+        return place.startsWith(Bucket.SCHEME);
     }
 
     /**
@@ -73,79 +58,30 @@ final class BucketStore implements BackupStore {
     BucketStore(String place, @Nullable URI endpoint, Duration forgottenAfter, Encryption encryption)
             throws IOException {
         this.forgottenAfter = forgottenAfter;
-        String path = place.substring(SCHEME.length());
-        int slash = path.indexOf('/');
-        bucket = slash < 0 ? path : path.substring(0, slash);
-        if (bucket.isEmpty()) {
-            throw new ConfigException("name a bucket, as in s3://BUCKET/PREFIX, not " + place);
-        }
-        if (endpoint != null && !endpoint.toString().matches("(?i)https?://.+")) {
-            throw new ConfigException(
-                    "begin the address of the S3 server with https:// or http://: it is '" + endpoint + "'");
-        }
-        String under = slash < 0 ? "" : path.substring(slash + 1);
-        prefix = under.isEmpty() || under.endsWith("/") ? under : under + "/";
-        S3ClientBuilder builder = S3Client.builder().httpClientBuilder(UrlConnectionHttpClient.builder());
-        builder.overrideConfiguration(all -> all.executionInterceptors(
-                endpoint == null ? List.of(encryption) : List.of(encryption, new ContentMd5())));
-        if (endpoint != null) { // few compatible servers support buckets in host names, regions, or trailing checksums
-            builder.endpointOverride(endpoint)
-                    .forcePathStyle(true)
-                    .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED);
-        }
-        try {
-            Optional<Region> region = AwsSettings.region();
-            if (region.isPresent() || endpoint != null) { // otherwise the SDK asks the machine of AWS that it runs on
-                builder.region(region.orElse(Region.US_EAST_1));
-            }
-            s3 = builder.build();
-        } catch (SdkException e) {
-            throw new ConfigException(this + ": " + e.getMessage());
-        }
+        bucket = new Bucket(place, endpoint, encryption);
         local = Files.createTempDirectory("holdfast-backup-");
-    }
-
-    private interface Call<T> {
-        T run() throws IOException;
-    }
-
-    private <T> T call(String name, Call<T> call) throws IOException {
-        try {
-            return call.run();
-        } catch (NoSuchKeyException e) {
-            throw new NoSuchFileException(this + name);
-        } catch (NoSuchBucketException e) {
-            throw new ConfigException("there is no bucket " + bucket);
-        } catch (S3Exception e) {
-            if (e.statusCode() == NOT_FOUND) { // the answer to a HEAD request has no body with an error code
-                throw new NoSuchFileException(this + name);
-            }
-            String said = e.awsErrorDetails() == null
-                    ? e.getMessage()
-                    : e.awsErrorDetails().errorMessage();
-            throw new IOException(this + name + ": " + said + " (" + e.statusCode() + ")", e);
-        } catch (SdkException e) {
-            if (String.valueOf(e.getMessage()).startsWith("Unable to load credentials")) { // a long list follows
-                throw new ConfigException("no credentials for " + this + ": "
-                        + AwsSettings.adviceOnCredentials(String.valueOf(e.getMessage())));
-            }
-            throw new IOException(this + name + ": " + e.getMessage(), e);
-        }
     }
 
     @Override
     public Hold hold() throws IOException {
-        return call(LOCK, () -> BucketHold.take(s3, bucket, prefix + LOCK, toString(), forgottenAfter));
+        return bucket.call(
+                LOCK, s3 -> BucketHold.take(s3, bucket.name(), bucket.key(LOCK), toString(), forgottenAfter));
     }
 
     @Override
     public Optional<String> anyFile() throws IOException {
-        return call(
+        return bucket.call(
                 "",
-                () -> s3.listObjectsV2Paginator(list -> list.bucket(bucket).prefix(prefix)).contents().stream()
-                        .map(object -> object.key().substring(prefix.length()))
-                        .filter(name -> !isFolderMarker(name) && !name.equals(LOCK))
-                        .findFirst());
+                s3 ->
+                        s3
+                                .listObjectsV2Paginator(
+                                        list -> list.bucket(bucket.name()).prefix(bucket.key("")))
+                                .contents()
+                                .stream()
+                                .map(object ->
+                                        object.key().substring(bucket.key("").length()))
+                                .filter(name -> !isFolderMarker(name) && !name.equals(LOCK))
+                                .findFirst());
     }
 
     /** Consoles and file system drivers create a folder as an object with its name, or with a placeholder in it. */
@@ -158,7 +94,8 @@ final class BucketStore implements BackupStore {
     @Override
     public boolean has(String name) throws IOException {
         try {
-            call(name, () -> s3.headObject(head -> head.bucket(bucket).key(prefix + name)));
+            bucket.call(
+                    name, s3 -> s3.headObject(head -> head.bucket(bucket.name()).key(bucket.key(name))));
             return true;
         } catch (NoSuchFileException e) {
             return false;
@@ -167,27 +104,27 @@ final class BucketStore implements BackupStore {
 
     @Override
     public List<String> list(String folder) throws IOException {
-        String under = prefix + folder;
-        return call(
+        String under = bucket.key(folder);
+        return bucket.call(
                 folder,
-                () ->
-                        s3
-                                .listObjectsV2Paginator(list ->
-                                        list.bucket(bucket).prefix(under).delimiter("/"))
-                                .contents()
-                                .stream()
-                                .map(object -> object.key().substring(under.length()))
-                                .filter(name -> !name.isEmpty())
-                                .toList());
+                s3 -> s3
+                        .listObjectsV2Paginator(
+                                list -> list.bucket(bucket.name()).prefix(under).delimiter("/"))
+                        .contents()
+                        .stream()
+                        .map(object -> object.key().substring(under.length()))
+                        .filter(name -> !name.isEmpty())
+                        .toList());
     }
 
     @Override
     public InputStream open(String name) throws IOException {
         Path copy = local.resolve(UUID.randomUUID().toString());
         try {
-            call(
+            bucket.call(
                     name,
-                    () -> s3.getObject(get -> get.bucket(bucket).key(prefix + name), ResponseTransformer.toFile(copy)));
+                    s3 -> s3.getObject(
+                            get -> get.bucket(bucket.name()).key(bucket.key(name)), ResponseTransformer.toFile(copy)));
             return Files.newInputStream(copy, StandardOpenOption.DELETE_ON_CLOSE);
         } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(copy);
@@ -202,18 +139,21 @@ final class BucketStore implements BackupStore {
 
     @Override
     public void put(Path written, String name) throws IOException {
-        call(name, () -> s3.putObject(put -> put.bucket(bucket).key(prefix + name), RequestBody.fromFile(written)));
+        bucket.call(
+                name,
+                s3 -> s3.putObject(
+                        put -> put.bucket(bucket.name()).key(bucket.key(name)), RequestBody.fromFile(written)));
         Files.delete(written);
     }
 
     @Override
     public void close() {
-        s3.close();
+        bucket.close();
         LocalCluster.deleteTree(local);
     }
 
     @Override
     public String toString() {
-        return SCHEME + bucket + "/" + prefix;
+        return bucket.toString();
     }
 }

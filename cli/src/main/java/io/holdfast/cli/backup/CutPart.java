@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param interest consumer groups that read a topic even without an offset in it
  * @param formerSubjects by topic
  * @param numbers the last ones of producers, by topic id and partition; opaque
+ * @param localStarts by topic id and partition: the records before it were only in the tier, so no queue group needs them
  */
 record CutPart(
         String time,
@@ -30,10 +31,12 @@ record CutPart(
         List<GroupOfTopic> deletedGroups,
         List<String> deletedTopics,
         Map<String, Map<String, Long>> formerSubjects,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Long, Map<Integer, byte[]>> numbers) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Long, Map<Integer, byte[]>> numbers,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Long, Map<Integer, Long>> localStarts) {
     CutPart {
-        formerSubjects = Objects.requireNonNullElse(formerSubjects, Map.of()); // both are optional in the file
+        formerSubjects = Objects.requireNonNullElse(formerSubjects, Map.of()); // these are optional in the file
         numbers = Objects.requireNonNullElse(numbers, Map.of());
+        localStarts = Objects.requireNonNullElse(localStarts, Map.of());
     }
 
     /** The opaque state of a queue group in a partition, beyond its floor. */
@@ -60,6 +63,7 @@ record CutPart(
                 new ArrayList<>(),
                 new ArrayList<>(),
                 new TreeMap<>(),
+                new TreeMap<>(),
                 new TreeMap<>());
         cut.logs().forEach(part::addLog);
         cut.queueGroups().forEach(part::addQueue);
@@ -83,6 +87,12 @@ record CutPart(
             byte[] last = log.partitions().get(p).numbers();
             if (last.length > 0) {
                 numbers.computeIfAbsent(log.topic().id(), id -> new TreeMap<>()).put(p, last);
+            }
+            long localStart = log.partitions().get(p).localStart();
+            if (localStart > 0) {
+                localStarts
+                        .computeIfAbsent(log.topic().id(), id -> new TreeMap<>())
+                        .put(p, localStart);
             }
             List<Long> ranges = log.partitions().get(p).unrelayed();
             if (!ranges.isEmpty()) {
@@ -110,12 +120,16 @@ record CutPart(
         CutPart part = backup == null ? null : backup.cut();
         return part != null
                 ? part
-                : new CutPart("", List.of(), List.of(), List.of(), List.of(), List.of(), Map.of(), Map.of());
+                : new CutPart("", List.of(), List.of(), List.of(), List.of(), List.of(), Map.of(), Map.of(), Map.of());
     }
 
     /** Whether the group is in the backup only for its dead letters. */
     boolean isDeleted(Snapshot.QueueGroupPart group) {
         return deletedGroups.contains(new GroupOfTopic(group.topic(), group.name()));
+    }
+
+    long localStart(long topicId, int partition) {
+        return localStarts.getOrDefault(topicId, Map.of()).getOrDefault(partition, 0L);
     }
 
     /** Without ranges if no record waits there. */
@@ -127,7 +141,7 @@ record CutPart(
     }
 
     CutPart with(List<Unrelayed> waiting, Map<String, Map<String, Long>> former) {
-        return new CutPart(time, queues, waiting, interest, deletedGroups, deletedTopics, former, numbers);
+        return new CutPart(time, queues, waiting, interest, deletedGroups, deletedTopics, former, numbers, localStarts);
     }
 
     CutPart onlyOf(Set<String> topics) {
@@ -141,6 +155,7 @@ record CutPart(
                         .toList(),
                 deletedTopics.stream().filter(topics::contains).toList(),
                 Maps.filterKeys(formerSubjects, topics::contains),
-                numbers);
+                numbers,
+                localStarts);
     }
 }

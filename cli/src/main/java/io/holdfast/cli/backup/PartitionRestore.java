@@ -38,6 +38,9 @@ final class PartitionRestore {
     private final Range range;
     private final TopicPartition partition;
 
+    /** The restored queue groups need no earlier record, so those may move to the tier at once. */
+    private final long localStart;
+
     /** Lower once the cluster has refused a call for its size. */
     private volatile long callBytes = CALL_BYTES;
 
@@ -46,6 +49,7 @@ final class PartitionRestore {
         this.folder = folder;
         this.sources = choice.sourcesOf(topic);
         this.range = topic.partitions().get(partition);
+        this.localStart = CutPart.in(choice.positions()).localStart(topic.topicId(), partition);
         this.partition = TopicPartition.of(choice.newName(topic.name()), partition);
     }
 
@@ -106,7 +110,7 @@ final class PartitionRestore {
         try (PartitionBatches batches = batches(Math.max(end, range.start()), range.end())) {
             fill(queue, batches, callBytes);
             while (queue.stored() < range.end()) {
-                MirrorAdmin.Part part = queue.next(callBytes, 0);
+                MirrorAdmin.Part part = queue.next(callBytes, 0, localStart);
                 Future<Long> underWay = sender.submit(() -> send(target, part, progress));
                 fill(queue, batches, 2 * callBytes);
                 queue.setStored(Parallel.await(underWay));

@@ -1,6 +1,7 @@
 package io.holdfast.cli.backup;
 
 import io.holdfast.node.config.ConfigException;
+import io.holdfast.node.tier.AwsSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

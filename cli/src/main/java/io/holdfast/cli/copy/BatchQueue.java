@@ -53,19 +53,19 @@ public final class BatchQueue {
     }
 
     /** The next call. It has a larger batch alone, and a long gap only at its end. */
-    public MirrorAdmin.Part next(long bytesMax, long start) {
+    public MirrorAdmin.Part next(long bytesMax, long start, long localStart) {
         List<RestoredBatch> part = new ArrayList<>();
         long end = stored;
         long sum = 0;
         for (RestoredBatch batch : batches) {
             sum += size(batch);
             if (batch.firstOffset() - end > BackupOperations.PLACED_GAP_MAX || (!part.isEmpty() && sum > bytesMax)) {
-                return new MirrorAdmin.Part(stored, part, batch.firstOffset(), start);
+                return new MirrorAdmin.Part(stored, part, batch.firstOffset(), start, localStart);
             }
             part.add(batch);
             end = batch.endOffset();
         }
-        return new MirrorAdmin.Part(stored, part, read, start);
+        return new MirrorAdmin.Part(stored, part, read, start, localStart);
     }
 
     /** Another mirror can have taken the target to any offset. */

@@ -90,6 +90,10 @@ final class ClusterExamination {
     /** The examinations whose calls need a majority. */
     private void contents(HealthDescription health) throws IOException {
         new EngineExamination(findings).run(client.cluster());
+        new TierExamination(client, findings)
+                .run(views.values().stream()
+                        .flatMap(view -> view.replicas().stream())
+                        .toList());
         List<Topic> topics = client.topics().list();
         topics(topics, health);
         List<MirrorStatus> mirrors = client.mirrors().known();

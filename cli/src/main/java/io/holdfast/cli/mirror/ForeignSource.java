@@ -103,7 +103,11 @@ final class ForeignSource implements MirrorSource {
                                 List.of(),
                                 0,
                                 0,
-                                ""))
+                                "",
+                                0,
+                                new byte[0],
+                                one.stable(),
+                                Long.MAX_VALUE)) // Kafka has no queue groups
                         .toList(),
                 List.of(),
                 Map.of());

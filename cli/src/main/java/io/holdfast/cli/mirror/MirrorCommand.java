@@ -50,8 +50,8 @@ public final class MirrorCommand extends CommandGroup {
                     boolean secrets,
             @Option(names = "--plan", description = PLAN) boolean plan)
             throws IOException, InterruptedException {
-        try (MirrorSource source = from.open();
-                HoldfastClient client = connect.connect()) {
+        try (HoldfastClient client = connect.connect();
+                MirrorSource source = from.open(client)) {
             choice.leaveOutOwnFallback(client);
             UserChoice userChoice = UserChoice.of(users, secrets, source, client);
             if (plan) {
@@ -104,8 +104,8 @@ public final class MirrorCommand extends CommandGroup {
                                     "How long a mirror may take to reach what its source has now. Default: ${DEFAULT-VALUE}.")
                     Duration wait)
             throws IOException, InterruptedException {
-        try (MirrorSource source = from.open();
-                HoldfastClient client = connect.connect()) {
+        try (HoldfastClient client = connect.connect();
+                MirrorSource source = from.open(client)) {
             return new Verification(new Sides(client, source, choice, new Notes()), wait).run() ? 0 : 1;
         }
     }
@@ -156,7 +156,7 @@ public final class MirrorCommand extends CommandGroup {
                     "give either the source, with --from, --from-context or --from-kafka, or --force if it is lost");
         }
         try (HoldfastClient client = connect.connect();
-                MirrorSource source = force ? null : from.open()) {
+                MirrorSource source = force ? null : from.open(client)) {
             noteIfRegistryStays(client, choice);
             if (source == null) {
                 return new ForcedPromotion(client, skip, plan).run(choice) ? 0 : 1;
@@ -210,7 +210,7 @@ public final class MirrorCommand extends CommandGroup {
             if (file == null) {
                 new Demotion(client, choice, plan).demote();
             } else {
-                try (MirrorSource source = from.open()) {
+                try (MirrorSource source = from.open(client)) {
                     new Demotion(client, choice, plan).demoteFor(source, file);
                 }
             }

@@ -7,12 +7,16 @@ import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorAdmin;
 import io.holdfast.client.MirroredTopic;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Appends what arrives for a partition, with one call at a time, until something fails. Any thread. */
 final class PartitionStream {
     private static final int QUEUE_BYTES_MAX = 4 << 20;
     private static final int CALL_BYTES = 2000 << 10;
+
+    /** A new leader of the target moves no records to its tier until the next request. */
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final MirrorAdmin cluster;
     private final Executor senders;
@@ -30,6 +34,8 @@ final class PartitionStream {
     /** That of the source. Each call reports it. */
     private long kept;
 
+    private long localStart;
+    private long reportedNanos = System.nanoTime() - REPORT_NANOS;
     private boolean isReportDue;
     private boolean isSending;
     private boolean hasStored;
@@ -53,6 +59,7 @@ final class PartitionStream {
         target = described;
         check.completeAt(completeMs);
         kept = source.kept();
+        localStart = source.localStart();
         if (!check.isVerified()) {
             return;
         }
@@ -61,7 +68,10 @@ final class PartitionStream {
             trimTo = Math.min(source.start(), queue.stored());
         }
         boolean removesByItself = SourceCheck.deletesInside(described);
-        isReportDue = removesByItself && copy.kept() < Math.min(kept, copy.end());
+        boolean mayOffload = described.status().topic().config().hasLocalLimit()
+                && copy.localStart() < Math.min(localStart, copy.end());
+        isReportDue = (removesByItself && copy.kept() < Math.min(kept, copy.end()))
+                || (mayOffload && System.nanoTime() - reportedNanos >= REPORT_NANOS);
         sendSoon();
     }
 
@@ -136,7 +146,8 @@ final class PartitionStream {
             if (failure != null) {
                 return;
             }
-            part = queue.next(callBytes, trimTo);
+            part = queue.next(callBytes, trimTo, localStart);
+            reportedNanos = System.nanoTime();
             trimTo = 0;
             isReportDue = false;
             to = target;

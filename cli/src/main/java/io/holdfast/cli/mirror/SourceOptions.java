@@ -2,6 +2,9 @@ package io.holdfast.cli.mirror;
 
 import com.google.common.collect.Maps;
 import io.holdfast.cli.ConnectOptions;
+import io.holdfast.cli.copy.TargetLevel;
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.gateway.ForeignConnector;
 import io.holdfast.record.Compression;
 import io.holdfast.text.TextFile;
@@ -75,7 +78,7 @@ final class SourceOptions {
         return brokers != null || properties != null;
     }
 
-    MirrorSource open() throws IOException {
+    MirrorSource open(HoldfastClient target) throws IOException {
         if (count() != 1) {
             throw new IllegalArgumentException("name one source, with --from, --from-context or --from-kafka");
         }
@@ -83,7 +86,7 @@ final class SourceOptions {
                 ? new ForeignSource(ServiceLoader.load(ForeignConnector.class)
                         .findFirst()
                         .orElseThrow()
-                        .connect(kafkaSettings(), compression))
+                        .connect(kafkaSettings(), compression, hasTier(target)))
                 : new HoldfastSource(ConnectOptions.ofSource(addresses, context, certificates)
                         .connect());
     }
@@ -100,5 +103,10 @@ final class SourceOptions {
             throw new IllegalArgumentException("add --from-kafka: " + properties + " has no " + SERVERS);
         }
         return Maps.fromProperties(settings);
+    }
+
+    private static boolean hasTier(HoldfastClient target) {
+        return !TargetLevel.isBelow(target, FeatureLevel.FIFTH, true)
+                && target.tier().status().isSet();
     }
 }

@@ -56,7 +56,8 @@ public final class BackupCutMessages {
                 new BackupCut.Schedule(
                         cut.getScheduled(), cut.getScheduleEnd(), Set.copyOf(cut.getUncommittedScheduledList())),
                 cut.getRelayState().toByteArray(),
-                cut.getNumbers().toByteArray());
+                cut.getNumbers().toByteArray(),
+                cut.getLocalStartOffset());
     }
 
     static BackupCut.Queue queue(QueueGroupCut cut) {

@@ -9,19 +9,23 @@ import io.holdfast.client.NodeState;
 import io.holdfast.client.ReplicaDescription;
 import io.holdfast.client.ReplicaMoves;
 import io.holdfast.client.ReplicaRole;
+import io.holdfast.client.ReplicaTier;
 import io.holdfast.client.Replication;
 import io.holdfast.client.ScrubStatus;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.v1.DamagedReplica;
 import io.holdfast.v1.DescribeClusterResponse;
 import io.holdfast.v1.NodeFacts;
 import io.holdfast.v1.NodeStatus;
 import io.holdfast.v1.RaiseFeatureLevelResponse;
 import io.holdfast.v1.ReplicaState;
 import io.holdfast.v1.ReplicaStatus;
+import io.holdfast.v1.ReplicaTierStatus;
 import io.holdfast.v1.ReplicationStatus;
 import io.holdfast.v1.SetNodeStateResponse;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -93,7 +97,18 @@ public final class ClusterMessages {
                 replica.hasStableOffset() ? replica.getStableOffset() : replica.getHighWatermark(),
                 replica.getOldestTransaction(),
                 replica.getHeldBy(),
-                replica.getHeldFromOffset());
+                replica.getHeldFromOffset(),
+                replica.hasTier() ? fromProto(replica.getTier()) : null);
+    }
+
+    private static ReplicaTier fromProto(ReplicaTierStatus tier) {
+        return new ReplicaTier(
+                tier.getLocalStartOffset(),
+                tier.getObjects(),
+                tier.getBytes(),
+                tier.getGarbageObjects(),
+                tier.getProblem(),
+                tier.getDamagedObjectsList());
     }
 
     private static ReplicaRole fromProto(io.holdfast.v1.ReplicaRole role) {
@@ -198,11 +213,15 @@ public final class ClusterMessages {
                 status.getBytesChecked(),
                 status.getBytesTotal(),
                 status.hasFinished() ? CommonMessages.fromProto(status.getFinished()) : null,
-                status.getDamagedList().stream()
-                        .map(damage -> new ScrubStatus.Damage(
-                                CommonMessages.fromProto(damage.getPartition()),
-                                damage.getReason(),
-                                damage.getRepaired()))
-                        .toList());
+                damage(status.getDamagedList()),
+                status.getObjectsChecked(),
+                damage(status.getDamagedObjectsList()));
+    }
+
+    private static List<ScrubStatus.Damage> damage(List<DamagedReplica> all) {
+        return all.stream()
+                .map(damage -> new ScrubStatus.Damage(
+                        CommonMessages.fromProto(damage.getPartition()), damage.getReason(), damage.getRepaired()))
+                .toList();
     }
 }

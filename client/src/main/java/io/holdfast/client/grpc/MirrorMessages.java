@@ -86,7 +86,8 @@ public final class MirrorMessages {
                 one.getRelayState().toByteArray(),
                 one.hasKeptOffset()
                         ? one.getKeptOffset()
-                        : one.getUnrelayedCount() > 0 ? one.getUnrelayed(0) : one.getStableOffset());
+                        : one.getUnrelayedCount() > 0 ? one.getUnrelayed(0) : one.getStableOffset(),
+                one.getLocalStartOffset());
     }
 
     public static QueuePositionCut toProto(BackupCut.QueuePosition position) {

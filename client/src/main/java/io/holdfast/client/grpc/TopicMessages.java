@@ -79,6 +79,8 @@ public final class TopicMessages {
                 .ephemeral(config.getEphemeral())
                 .partitioned(config.getPartitioned())
                 .keepSettledFor(CommonMessages.ifSet(config.hasKeepSettledFor(), config.getKeepSettledFor()))
+                .retainLocalFor(CommonMessages.ifSet(config.hasRetainLocalFor(), config.getRetainLocalFor()))
+                .retainLocalBytes(config.hasRetainLocalBytes() ? config.getRetainLocalBytes() : null)
                 .deduplicate(config.getDeduplicate())
                 .stream(config.hasStream() ? StreamMessages.fromProto(config.getStream()) : null)
                 .build();
@@ -129,6 +131,10 @@ public final class TopicMessages {
         Optional.ofNullable(config.keepSettledFor())
                 .map(CommonMessages::toProto)
                 .ifPresent(proto::setKeepSettledFor);
+        Optional.ofNullable(config.retainLocalFor())
+                .map(CommonMessages::toProto)
+                .ifPresent(proto::setRetainLocalFor);
+        Optional.ofNullable(config.retainLocalBytes()).ifPresent(proto::setRetainLocalBytes);
         Duration retainFor = config.retainFor();
         if (retainFor != null) {
             proto.setRetainFor(CommonMessages.toProto(retainFor));

@@ -9,7 +9,13 @@ public interface ReadableLog {
     /** Reads whole batches from this offset on, up to the exclusive offset {@code untilOffset}. */
     LogSlice read(long offset, long untilOffset, int bytesMax);
 
-    long startOffset();
+    /** The first offset that is not deleted. */
+    default long firstOffset() {
+        return localStart();
+    }
+
+    /** The first offset on the local disk. Earlier records are in the tier, so a read of them can be refused until they are downloaded. */
+    long localStart();
 
     default SkippedOffsets skipped() {
         return SkippedOffsets.NONE;
@@ -31,6 +37,9 @@ public interface ReadableLog {
         return dueOffset;
     }
 
-    /** Offset of the first record appended at or after this time. The high watermark if there is none. */
-    long offsetAt(long timeMs);
+    /**
+     * Offset of the first record appended at or after this time. The high watermark if there is none. If that record is in the tier, it is
+     * the start of its object, so that nothing is downloaded.
+     */
+    long lowerBoundAt(long timeMs);
 }

@@ -47,6 +47,8 @@ public enum MemoryUse {
 
     /** Buffers for reads of the log, while they are kept for the next read. */
     SLICE_BUFFERS(MemoryKind.HEAP, 0, 10),
+    /** Parts of objects that were downloaded from the tier. */
+    TIER_READS(MemoryKind.HEAP, 0, 25),
     /** Records that queue groups have read. */
     RECORD_CACHE(MemoryKind.HEAP, 2, 20),
 

@@ -124,6 +124,10 @@ public final class MetadataImage {
         return section(MirrorReports.class);
     }
 
+    public Tier tier() {
+        return section(Tier.class);
+    }
+
     public BackupHolds holds() {
         return section(BackupHolds.class);
     }

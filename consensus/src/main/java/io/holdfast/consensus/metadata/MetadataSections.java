@@ -23,6 +23,7 @@ final class MetadataSections {
             new Registration<>(RemovedRoutes.class, RemovedRoutes.EMPTY, RemovedRoutes::of, RelayDrainCommands::apply),
             new Registration<>(BackupHolds.class, BackupHolds.EMPTY, BackupHolds::of, BackupHolds::apply),
             new Registration<>(MirrorReports.class, MirrorReports.EMPTY, MirrorReports::of, MirrorCommands::apply),
+            new Registration<>(Tier.class, Tier.EMPTY, Tier::of, Tier::apply),
             new Registration<>(Producers.class, Producers.EMPTY, Producers::of, ProducerCommands::apply),
             new Registration<>(Users.class, Users.EMPTY, Users::of, UserCommands::apply),
             new Registration<>(Engines.class, Engines.EMPTY, Engines::of, EngineCommands::apply),

@@ -73,11 +73,14 @@ final class TopicCommands {
         if (command.hasEntry()) {
             topic = topic.toBuilder().setEntry(command.getEntry()).build();
         }
+        if (TierRules.refuses(TierRules.ofTopic(image, topic, topic.getConfig()), context)) {
+            return image;
+        }
         context.reply().setTopic(topic);
         context.events()
                 .add("topic " + name + " was created: " + topic.getAssignmentsCount() + " partitions, "
                         + topic.getReplicas() + " replicas each");
-        return image.with(context.index(), topics.with(topic));
+        return image.with(context.index(), topics.with(topic), image.tier().with(topic));
     }
 
     MetadataImage update(UpdateTopicCommand command) {
@@ -111,6 +114,10 @@ final class TopicCommands {
         if (SubjectClaims.refuses(image, name, command.getConfig().getSubjectsList(), context)) {
             return image;
         }
+
+        if (TierRules.refuses(TierRules.ofTopic(image, existing, command.getConfig()), context)) {
+            return image;
+        }
         int replicas = command.getReplicas() == 0 ? existing.getReplicas() : command.getReplicas();
         TopicRow entered = command.hasEntry() ? Projects.withEntry(existing, command.getEntry()) : existing;
         if (replicas == existing.getReplicas()
@@ -139,7 +146,7 @@ final class TopicCommands {
                     context.nowMs());
         }
         context.reply().setTopic(topic);
-        return image.with(context.index(), topics.with(topic));
+        return image.with(context.index(), topics.with(topic), image.tier().with(topic));
     }
 
     private long deduplicatesSince(TopicConfig config, long before) {
@@ -192,6 +199,7 @@ final class TopicCommands {
                 stays ? others.with(asDraining(relays ? asDeletedHome(topic) : topic)) : others,
                 stays ? image.draining() : image.draining().withoutTopic(topic.getTopicId()),
                 image.groups().withoutTopic(name),
+                image.tier().withDeleted(topic.getTopicId(), context.nowMs()),
                 image.namespaces().withoutQueueOf(name));
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * What each kind of topic permits. No switch has a default, so each new pair must be decided. A topic has the role that follows from its
  * name, and can be a {@link #COPY} as well. Then both roles must permit a use.
  *
- * <p>The commands of the metadata ask for GROUP, DELETE, LIST and ROUTE, so a change of these answers needs a feature level.
+ * <p>The commands of the metadata ask for GROUP, DELETE, LIST, ROUTE and OFFLOAD, so a change of these answers needs a feature level.
  */
 public enum TopicRole {
     ORDINARY,
@@ -37,38 +37,39 @@ public enum TopicRole {
             case ORDINARY ->
                 switch (use) {
                     case CREATE, DESCRIBE, READ, APPEND, APPEND_OWN, TRIM, GROUP, UPDATE, DELETE -> Answer.YES;
-                    case LIST, MATCH, ROUTE, EXPIRE -> Answer.YES;
+                    case LIST, MATCH, ROUTE, OFFLOAD, EXPIRE -> Answer.YES;
                     case STORE_ANY_SUBJECT -> Answer.NO;
                 };
             case SHARD ->
                 switch (use) {
                     case DESCRIBE, EXPIRE -> Answer.YES;
                     case CREATE, READ, APPEND, APPEND_OWN, TRIM, GROUP, UPDATE, DELETE -> Answer.ONLY_NODES;
-                    case LIST, MATCH, ROUTE, STORE_ANY_SUBJECT -> Answer.NO;
+                    case LIST, MATCH, ROUTE, STORE_ANY_SUBJECT, OFFLOAD -> Answer.NO;
                 };
             case REGISTRY ->
                 switch (use) {
                     case DESCRIBE, READ, APPEND_OWN, LIST, EXPIRE -> Answer.YES;
                     case DELETE -> isCopy ? Answer.YES : Answer.NO; // an operator demotes a registry to discard it
                     case GROUP -> Answer.NO; // a queue can delete its topic
-                    case CREATE, APPEND, TRIM, UPDATE, MATCH, ROUTE, STORE_ANY_SUBJECT -> Answer.NO;
+                    case CREATE, APPEND, TRIM, UPDATE, MATCH, ROUTE, STORE_ANY_SUBJECT, OFFLOAD -> Answer.NO;
                 };
             case FALLBACK ->
                 switch (use) {
                     case CREATE, DESCRIBE, READ, APPEND, APPEND_OWN, TRIM, GROUP, UPDATE, DELETE -> Answer.YES;
                     case LIST, ROUTE, STORE_ANY_SUBJECT, EXPIRE -> Answer.YES;
-                    case MATCH -> Answer.NO;
+                    case MATCH, OFFLOAD -> Answer.NO;
                 };
             case COPY ->
                 switch (use) {
-                    case CREATE, DESCRIBE, READ, GROUP, DELETE, LIST, MATCH, ROUTE, STORE_ANY_SUBJECT -> Answer.YES;
+                    case CREATE, DESCRIBE, READ, GROUP, DELETE, LIST, MATCH, ROUTE, STORE_ANY_SUBJECT, OFFLOAD ->
+                        Answer.YES;
                     case APPEND, APPEND_OWN, TRIM, UPDATE, EXPIRE -> Answer.NO; // its source decides
                 };
             case DELETED ->
                 switch (use) {
                     case DESCRIBE, DELETE, EXPIRE -> Answer.YES;
                     case CREATE, READ, APPEND, APPEND_OWN, TRIM, GROUP, UPDATE -> Answer.ONLY_NODES;
-                    case LIST, MATCH, ROUTE, STORE_ANY_SUBJECT -> Answer.NO;
+                    case LIST, MATCH, ROUTE, STORE_ANY_SUBJECT, OFFLOAD -> Answer.NO;
                 };
         };
     }

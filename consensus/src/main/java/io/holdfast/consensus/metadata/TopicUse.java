@@ -24,6 +24,8 @@ public enum TopicUse {
     ROUTE,
     /** To store messages whose subjects it does not list. */
     STORE_ANY_SUBJECT,
+    /** To move its older records to the tier. */
+    OFFLOAD,
     /** To act on it without a request: to delete what has expired or is settled, and to release what is due. */
     EXPIRE
 }

@@ -43,6 +43,7 @@ final class HibernatedLog implements Closeable {
     private final CompactionState compaction;
     private final SkippedOffsets skipped;
     private final MirrorState mirror;
+    private final long firstOffset;
     private final long stableOffset;
     private final long recordsEnd;
     /** Tables that stay in memory, by table id. Guarded by itself. */
@@ -70,6 +71,8 @@ final class HibernatedLog implements Closeable {
         this.skipped = stored == null ? SkippedOffsets.NONE : SkippedOffsets.of(stored.getSkippedList());
         this.mirror = stored == null ? MirrorState.getDefaultInstance() : stored.getMirror();
         this.rowsGeneration = stored == null ? 0 : stored.getRowsGeneration();
+        this.firstOffset =
+                stored != null && stored.hasFirstOffset() ? stored.getFirstOffset() : checkpoint.startOffset();
         this.recordsEnd = stored != null && stored.hasRecordsEnd() ? stored.getRecordsEnd() : checkpoint.nextOffset();
         this.stableOffset =
                 stored != null && stored.hasStableOffset() ? stored.getStableOffset() : checkpoint.nextOffset();
@@ -80,7 +83,11 @@ final class HibernatedLog implements Closeable {
         return appliedIndex;
     }
 
-    long startOffset() {
+    long firstOffset() {
+        return firstOffset;
+    }
+
+    long localStart() {
         return checkpoint.startOffset();
     }
 
@@ -105,7 +112,7 @@ final class HibernatedLog implements Closeable {
     }
 
     long offsetAt(long timeMs) throws IOException {
-        return startOffset() == nextOffset() ? nextOffset() : open().offsetAt(timeMs);
+        return localStart() == nextOffset() ? nextOffset() : open().offsetAt(timeMs);
     }
 
     long recordsEnd(long untilOffset) throws IOException {
@@ -134,11 +141,7 @@ final class HibernatedLog implements Closeable {
     }
 
     long offsetKeeping(long bytesMax) throws IOException {
-        return startOffset() == nextOffset() ? nextOffset() : open().offsetKeeping(bytesMax);
-    }
-
-    long bytesKept() throws IOException {
-        return startOffset() == nextOffset() ? 0 : open().bytesKept();
+        return localStart() == nextOffset() ? nextOffset() : open().offsetKeeping(bytesMax);
     }
 
     long bytesFrom(long offset) throws IOException {

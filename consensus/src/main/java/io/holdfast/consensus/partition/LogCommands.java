@@ -9,6 +9,7 @@ import io.holdfast.internal.v1.MirrorNumbers;
 import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.PartitionReply;
 import io.holdfast.internal.v1.SplitCommand;
+import io.holdfast.internal.v1.TierCommand;
 import io.holdfast.internal.v1.TrimCommand;
 import io.holdfast.v1.ErrorReason;
 import java.util.Collection;
@@ -124,7 +125,19 @@ public final class LogCommands {
     }
 
     public CompletableFuture<?> discard(MirrorDiscard discard) {
-        return propose(entry -> entry.setMirrorDiscard(discard));
+        return propose(entry -> entry.setMirrorDiscard(discard)).thenRun(() -> {
+            if (replica.log()
+                    .isOffloaded(Math.max(discard.getFromOffset(), replica.log().firstOffset()))) {
+                throw Refusal.invalid(
+                        "delete the topic here, so that it is copied again: its diverged records from offset "
+                                + discard.getFromOffset() + " on are already in the tier");
+            }
+        });
+    }
+
+    /** Changes the list of the partition's objects. Unlike the other methods, it blocks until the command is applied. */
+    public void commit(TierCommand command) {
+        propose(entry -> entry.setTier(command)).join();
     }
 
     public CompletableFuture<?> copy(MirrorNumbers numbers) {

@@ -3,6 +3,7 @@ package io.holdfast.consensus.partition;
 import io.holdfast.consensus.dedup.DedupTable;
 import io.holdfast.consensus.producer.ProducerTable;
 import io.holdfast.consensus.relay.RelayTable;
+import io.holdfast.consensus.tier.TierTable;
 import io.holdfast.internal.v1.AppendCommand;
 import io.holdfast.internal.v1.BatchHeader;
 import io.holdfast.internal.v1.BatchResult;
@@ -129,12 +130,12 @@ final class MirrorApplier {
         return accepted;
     }
 
-    private void startAt(long start, PartitionLog log) {
+    private void startAt(long start, PartitionLog log) throws IOException {
         long end = log.nextOffset();
         if (start > end && end > 0) {
             state = state.toBuilder().setMissed(state.getMissed() + start - end).build();
         }
-        if (start > log.startOffset()) {
+        if (start > partition.firstOffset(log)) {
             log.skip(end, start);
             partition.trim(log, start);
         }
@@ -159,10 +160,15 @@ final class MirrorApplier {
                 .forgetNumbers(number -> !number.getCopied() || number.getEndOffset() > state.getPromotedAt());
     }
 
-    void discard(MirrorDiscard discard, PartitionLog log) throws IOException {
+    /** Has no effect if one of the records is in the tier, because objects never change. */
+    void discard(MirrorDiscard discard, PartitionLog log, long nowMs) throws IOException {
+        if (Math.max(discard.getFromOffset(), partition.firstOffset(log)) < log.startOffset()) {
+            return;
+        }
         if (isReadOnly() && discard.getEpoch() == state.getEpoch() && discard.getUntilOffset() == log.nextOffset()) {
             OffsetRange range = new OffsetRange(discard.getFromOffset(), discard.getUntilOffset());
             log.remove(List.of(range));
+            partition.table(TierTable.TYPE).cancelIntent(nowMs);
             partition.countAsSkipped(range.from(), range.until());
             partition.table(DedupTable.TYPE).forgetAll(); // or a record that is sent again would count as stored
             partition.table(ProducerTable.TYPE).forgetNumbers(number -> number.getEndOffset() > range.from());

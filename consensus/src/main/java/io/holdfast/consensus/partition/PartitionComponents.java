@@ -28,6 +28,9 @@ import io.holdfast.consensus.session.SessionTable;
 import io.holdfast.consensus.stream.ReplicaStream;
 import io.holdfast.consensus.stream.StreamTable;
 import io.holdfast.consensus.subject.ReplicaSubjects;
+import io.holdfast.consensus.tier.ObjectCache;
+import io.holdfast.consensus.tier.ReplicaTier;
+import io.holdfast.consensus.tier.TierTable;
 import io.holdfast.consensus.timestamp.ReplicaTimestamps;
 import io.holdfast.consensus.timestamp.TimestampTable;
 import io.holdfast.consensus.transaction.OpenTransactions;
@@ -47,12 +50,14 @@ import org.jspecify.annotations.Nullable;
  * @param queues resources that the queue groups of all partitions on the node share
  * @param consumerGroups the same for consumer groups
  * @param schedules the same for scheduled records
+ * @param objects downloads from the tier, for all partitions
  * @param topics finds a topic in the metadata of the node, by its id
  */
 public record PartitionComponents(
         QueueResources queues,
         ConsumerGroupResources consumerGroups,
         ScheduleResources schedules,
+        ObjectCache objects,
         LongFunction<@Nullable TopicRow> topics) {
     static final List<TableType<?>> TABLES = List.of(
             ProducerTable.TYPE,
@@ -66,7 +71,8 @@ public record PartitionComponents(
             TimestampTable.TYPE,
             RelayTable.TYPE,
             StreamTable.TYPE,
-            TransactionTable.TYPE);
+            TransactionTable.TYPE,
+            TierTable.TYPE);
 
     List<ReplicaComponent> of(PartitionReplica replica) {
         ReplicaSubjects subjects = new ReplicaSubjects(replica.log());
@@ -75,7 +81,9 @@ public record PartitionComponents(
                 topics,
                 TopicRole.COPY::isOf,
                 () -> replica.log().mirror().getPromotedAt());
+        ReplicaTier tier = new ReplicaTier(replica, objects);
         return List.<ReplicaComponent>of(
+                tier,
                 subjects,
                 stream,
                 new ReplicaProducers(replica),
@@ -84,7 +92,9 @@ public record PartitionComponents(
                 new ReplicaSchedule(replica, schedules, (record, windowMs) -> append(replica, record, windowMs)),
                 new ReplicaMessageIds(replica),
                 new ReplicaTimestamps(
-                        replica.log(), offset -> replica.ask(TimestampTable.TYPE, table -> table.from(offset))),
+                        replica.log(),
+                        tier.records(),
+                        offset -> replica.ask(TimestampTable.TYPE, table -> table.from(offset))),
                 new ReplicaRelay(replica),
                 new ReplicaTransactions(replica),
                 new ReplicaCompaction(replica));

@@ -15,6 +15,7 @@ import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.consensus.stream.ReplicaStream;
+import io.holdfast.consensus.tier.TierTable;
 import io.holdfast.internal.v1.FetchCheckpointRequest;
 import io.holdfast.internal.v1.FetchCheckpointResponse;
 import io.holdfast.internal.v1.MirrorState;
@@ -312,6 +313,12 @@ final class PartitionMachine extends GroupMachine {
     /** A component's table, for the questions that its class allows any thread to ask at any time. */
     <T extends ReplicatedTable> T table(TableType<T> type) {
         return state().table(type);
+    }
+
+    /** Any thread. The state changes before the log does, so the log is read first. */
+    long firstOffset() {
+        long localStart = log().startOffset();
+        return table(TierTable.TYPE).firstOffset(localStart);
     }
 
     long changedBytes() {

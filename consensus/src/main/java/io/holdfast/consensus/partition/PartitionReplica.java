@@ -21,6 +21,7 @@ import io.holdfast.consensus.relay.ReplicaRelay;
 import io.holdfast.consensus.schedule.ReplicaSchedule;
 import io.holdfast.consensus.stream.ReplicaStream;
 import io.holdfast.consensus.subject.ReplicaSubjects;
+import io.holdfast.consensus.tier.ReplicaTier;
 import io.holdfast.consensus.transaction.OpenTransaction;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.internal.v1.ComponentCommand;
@@ -349,6 +350,10 @@ public final class PartitionReplica implements Replica {
 
     public ReplicaStream stream() {
         return stream;
+    }
+
+    public ReplicaTier tier() {
+        return component(ReplicaTier.class);
     }
 
     public ReplicaMessageIds messageIds() {

@@ -18,6 +18,7 @@ import io.holdfast.consensus.schedule.ScheduleTable;
 import io.holdfast.consensus.session.SessionTable;
 import io.holdfast.consensus.stream.IncomingRecord;
 import io.holdfast.consensus.stream.StreamTable;
+import io.holdfast.consensus.tier.TierTable;
 import io.holdfast.consensus.transaction.OpenTransactions;
 import io.holdfast.consensus.transaction.coordinator.TransactionTable;
 import io.holdfast.internal.v1.AppendCommand;
@@ -35,7 +36,9 @@ import io.holdfast.internal.v1.PartitionReply;
 import io.holdfast.internal.v1.SplitCommand;
 import io.holdfast.internal.v1.SplitState;
 import io.holdfast.internal.v1.StreamCommand;
+import io.holdfast.internal.v1.TierCommand;
 import io.holdfast.internal.v1.TransactionEnd;
+import io.holdfast.internal.v1.TrimCommand;
 import io.holdfast.storage.log.AcceptedBatch;
 import io.holdfast.storage.log.FrameId;
 import io.holdfast.storage.log.OffsetRange;
@@ -132,6 +135,10 @@ final class PartitionState {
         if (mirror.state().getEpoch() > 0) {
             checkpoint.setMirror(mirror.state());
         }
+        long first = table(TierTable.TYPE).firstOffset(checkpoint.getLogStartOffset());
+        if (first < checkpoint.getLogStartOffset()) {
+            checkpoint.setFirstOffset(first);
+        }
         long stable = stableOffset(checkpoint.getNextOffset());
         if (stable < checkpoint.getNextOffset()) {
             checkpoint.setStableOffset(stable);
@@ -192,11 +199,13 @@ final class PartitionState {
             case TRIM -> trim(log, table(QueueTable.TYPE).limit(command.getTrim()));
             case SPLIT -> reply.setSplitOffset(split(command.getSplit().getVersion(), log));
             case MIRROR_FENCE -> mirror.fence(command.getMirrorFence(), log, nowMs);
-            case MIRROR_DISCARD -> mirror.discard(command.getMirrorDiscard(), log);
+            case MIRROR_DISCARD -> mirror.discard(command.getMirrorDiscard(), log, nowMs);
             case MIRROR_NUMBERS -> mirror.copy(command.getMirrorNumbers(), nowMs);
 
+            case TIER -> offload(command.getTier(), log);
             case COMPACT -> {
                 log.remove(Compactions.removed(command.getCompact()));
+                table(TierTable.TYPE).cancelIntent(nowMs);
                 compaction = Compactions.after(compaction, command.getCompact(), nowMs);
             }
             case COMMAND_NOT_SET -> {
@@ -221,7 +230,7 @@ final class PartitionState {
             reply.addComponents(answer == null ? ByteString.EMPTY : answer.toByteString());
         }
         stream.endEntry();
-        return reply.setLogStartOffset(log.startOffset())
+        return reply.setLogStartOffset(firstOffset(log))
                 .setHighWatermark(log.nextOffset())
                 .build();
     }
@@ -315,9 +324,31 @@ final class PartitionState {
         }
     }
 
-    void trim(PartitionLog log, long beforeOffset) {
-        log.trim(Math.min(beforeOffset, stableOffset(log.nextOffset())));
+    /** Deletes the records before an offset, from the tier and from the local log. */
+    void trim(PartitionLog log, long beforeOffset) throws IOException {
+        long before = Math.min(beforeOffset, stableOffset(log.nextOffset()));
+        table(TierTable.TYPE).trim(before, nowMs);
+        trimLocal(log, before);
+    }
+
+    /** The table lists an object before the local log loses its records, so readers always find them. */
+    private void offload(TierCommand command, PartitionLog log) throws IOException {
+        long limit = table(QueueTable.TYPE)
+                .limit(TrimCommand.newBuilder()
+                        .setBeforeOffset(stableOffset(log.nextOffset()))
+                        .addAllQueueGroupIds(command.getOffload().getQueueGroupIdsList())
+                        .setSparesSnapshotsFrom(0)
+                        .build());
+        trimLocal(log, table(TierTable.TYPE).apply(command, log.startOffset(), limit, nowMs));
+    }
+
+    private void trimLocal(PartitionLog log, long beforeOffset) {
+        log.trim(beforeOffset);
         inOrder.forEach(table -> table.logTrimmed(log.startOffset()));
+    }
+
+    long firstOffset(PartitionLog log) {
+        return table(TierTable.TYPE).firstOffset(log.startOffset());
     }
 
     /** Returns where the log ended at the latest split. */

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntPredicate;
 
 /**
- * Counts the records of a replica for all reports. An offset has no record if a recovery has skipped it, or if compaction, an abort or the
+ * Counts the local records of a replica for all reports. An offset has no record if a recovery has skipped it, or if compaction, an abort or the
  * rules of a stream have removed the record. Any thread; a call blocks only for the local disk.
  */
 final class RecordCounts {
@@ -27,7 +27,7 @@ final class RecordCounts {
 
     RecordCount between(long fromOffset, long untilOffset) {
         long end = replica.highWatermark();
-        long from = Math.max(fromOffset, replica.log().startOffset());
+        long from = Math.max(fromOffset, replica.log().localStart());
         long until = Math.min(untilOffset, end);
         if (from >= until) {
             return RecordCount.NONE;

@@ -34,11 +34,6 @@ public final class ReplicaCompaction implements ReplicaComponent {
         return replica.ask(open -> open.ask(PartitionState::compaction), HibernatedLog::compaction);
     }
 
-    /** Size in bytes of the batches from this offset on. */
-    public long bytesFrom(long offset) {
-        return replica.ask(open -> open.log().bytesFrom(offset), hibernated -> hibernated.bytesFrom(offset));
-    }
-
     /** Append time of the first record from this offset on; {@code Long.MAX_VALUE} if there is none. */
     public long appendedMs(long offset) throws IOException {
         var batches = replica.log().look(offset, replica.highWatermark(), 1).batches();

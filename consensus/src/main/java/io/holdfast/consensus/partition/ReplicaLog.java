@@ -3,7 +3,10 @@ package io.holdfast.consensus.partition;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.ReadableLog;
 import io.holdfast.consensus.component.SkippedOffsets;
+import io.holdfast.consensus.tier.OffloadedRecords;
 import io.holdfast.internal.v1.MirrorState;
+import io.holdfast.internal.v1.TierObject;
+import io.holdfast.storage.log.BatchEntry;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.LogSlice;
 import io.holdfast.storage.log.OffsetOutOfRangeException;
@@ -14,10 +17,16 @@ import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Start;
 import java.io.IOException;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the log of an open or closed replica. Any thread; calls block only for the local disk. Every failure is a {@link Refusal} unless
+ * Reads the log of an open or closed replica: the objects of the tier, and then the local files. Any thread; calls block only for the local disk. Every failure is a {@link Refusal} unless
  * the method says otherwise.
  */
 public final class ReplicaLog implements ReadableLog {
@@ -43,7 +52,11 @@ public final class ReplicaLog implements ReadableLog {
 
     // ---- records
 
-    /** See {@link PartitionLog#read}. */
+    /**
+     * See {@link PartitionLog#read}.
+     *
+     * @throws Refusal with {@link Refusal#awaited} while records of the tier are being downloaded
+     */
     @Override
     public LogSlice read(long offset, long untilOffset, int bytesMax) {
         return read(offset, untilOffset, bytesMax, ReadMemory.FRESH);
@@ -54,6 +67,9 @@ public final class ReplicaLog implements ReadableLog {
         if (replica.isOpen()) {
             replica.use();
         }
+        if (isOffloaded(offset)) { // also while the local files are being opened or replaced
+            return offloaded(offset, untilOffset, bytesMax, memory);
+        }
         try {
             try {
                 return slice(offset, untilOffset, bytesMax, memory);
@@ -62,10 +78,24 @@ public final class ReplicaLog implements ReadableLog {
                 return beforeDamage(offset, untilOffset, bytesMax);
             }
         } catch (OffsetOutOfRangeException e) {
-            throw outOfRange(offset);
+            return offloaded(offset, untilOffset, bytesMax, memory); // they can have moved during the read
         } catch (IOException e) {
             throw damaged(e);
         }
+    }
+
+    private LogSlice offloaded(long offset, long untilOffset, int bytesMax, ReadMemory memory) {
+        LogSlice slice = tier().read(offset, untilOffset, bytesMax, memory);
+        if (slice == null) {
+            throw isOffloaded(offset)
+                    ? damaged(new IOException("its list of objects is not ready"))
+                    : outOfRange(offset);
+        }
+        return slice;
+    }
+
+    private OffloadedRecords tier() {
+        return replica.tier().records();
     }
 
     /** Some of the batches before a damaged one, so that a reader loses no more than that batch. */
@@ -89,7 +119,7 @@ public final class ReplicaLog implements ReadableLog {
      * @throws IOException if the log is damaged there, or is being opened, closed or replaced
      */
     public Checked check(long offset, int bytesMax) throws IOException {
-        LogSlice slice = look(Math.max(offset, startOffset()), replica.highWatermark(), bytesMax);
+        LogSlice slice = look(Math.max(offset, localStart()), replica.highWatermark(), bytesMax);
         return new Checked(slice.bytes().remaining(), slice.nextOffset());
     }
 
@@ -118,14 +148,14 @@ public final class ReplicaLog implements ReadableLog {
     /** The result of {@link #check}. */
     public record Checked(int bytes, long nextOffset) {}
 
-    /** Like {@link #read}, but does not count as use, and returns an empty slice for offsets that do not exist. */
+    /** Like {@link #read}, but does not count as use, and returns an empty slice for offsets that are not in the local log. */
     public LogSlice look(long offset, long untilOffset, int bytesMax) throws IOException {
         try {
             return slice(offset, untilOffset, bytesMax, ReadMemory.FRESH);
         } catch (DamagedLogException e) {
             throw reported(e);
         } catch (OffsetOutOfRangeException e) { // the log was trimmed or replaced
-            return LogSlice.empty(Math.max(offset, startOffset()));
+            return LogSlice.empty(Math.max(offset, localStart()));
         }
     }
 
@@ -140,8 +170,22 @@ public final class ReplicaLog implements ReadableLog {
     // ---- offsets
 
     @Override
-    public long startOffset() {
-        return replica.ask(open -> open.log().startOffset(), HibernatedLog::startOffset);
+    public long firstOffset() {
+        return replica.ask(PartitionMachine::firstOffset, HibernatedLog::firstOffset);
+    }
+
+    @Override
+    public long localStart() {
+        return replica.ask(open -> open.log().startOffset(), HibernatedLog::localStart);
+    }
+
+    /** Whether this offset is in an object of the tier. */
+    public boolean isOffloaded(long offset) {
+        return offset < localStart() && offset >= firstOffset();
+    }
+
+    public boolean hasObjects() {
+        return isOffloaded(localStart() - 1);
     }
 
     /** The end of the log. The high watermark follows a moment later, so it can be behind what the tables show. */
@@ -158,62 +202,147 @@ public final class ReplicaLog implements ReadableLog {
         return replica.ask(PartitionMachine::mirror, HibernatedLog::mirror);
     }
 
-    @Override
+    /**
+     * Offset of the first record appended at or after this time. The high watermark if there is none.
+     *
+     * @throws Refusal like {@link #read}
+     */
     public long offsetAt(long timeMs) {
-        return replica.ask(open -> open.log().offsetAt(timeMs), hibernated -> hibernated.offsetAt(timeMs));
+        return offsetAt(timeMs, () -> tier().offsetAt(timeMs));
+    }
+
+    @Override
+    public long lowerBoundAt(long timeMs) {
+        return offsetAt(timeMs, () -> tier().lowerBoundAt(timeMs));
+    }
+
+    private long offsetAt(long timeMs, Supplier<OptionalLong> inTier) {
+        return inTierOr(
+                inTier,
+                () -> replica.ask(open -> open.log().offsetAt(timeMs), hibernated -> hibernated.offsetAt(timeMs)));
     }
 
     /** The offset after the last record before this offset that exists; see {@link PartitionLog#recordsEnd}. */
     @Override
     public long recordsEnd(long untilOffset) {
-        return replica.ask(
-                open -> open.log().recordsEnd(untilOffset), hibernated -> hibernated.recordsEnd(untilOffset));
+        return atOneBoundary(() -> {
+            long end = replica.ask(
+                    open -> open.log().recordsEnd(untilOffset), hibernated -> hibernated.recordsEnd(untilOffset));
+            return end > localStart() || !hasObjects() ? end : Math.max(firstOffset(), tier().recordsEnd(untilOffset));
+        });
+    }
+
+    /** The tier comes first, because the local log cannot tell whether an earlier record is the answer. */
+    private long inTierOr(Supplier<OptionalLong> inTier, LongSupplier local) {
+        return atOneBoundary(() -> {
+            OptionalLong found = hasObjects() ? inTier.get() : OptionalLong.empty();
+            return found.isPresent() ? Math.max(firstOffset(), found.getAsLong()) : local.getAsLong();
+        });
+    }
+
+    /** Repeats a question if records have left the local log meanwhile, so that none counts twice, or not at all. */
+    private <T> T atOneBoundary(Supplier<T> question) {
+        while (true) {
+            long start = localStart();
+            T answer = question.get();
+            if (localStart() == start) {
+                return answer;
+            }
+        }
     }
 
     @Override
     public long startWithout(long dueOffset) {
-        return dueOffset <= startOffset()
+        return dueOffset <= localStart()
                 ? dueOffset
-                : replica.ask(open -> open.log().batchesEnd(dueOffset), hibernated -> hibernated.batchesEnd(dueOffset));
+                : Math.min(
+                        dueOffset,
+                        replica.ask(
+                                open -> open.log().batchesEnd(dueOffset),
+                                hibernated -> hibernated.batchesEnd(dueOffset)));
     }
 
-    /** Converts a start position to an offset, for a reader of committed records. Without a position: the start of the log. */
+    /**
+     * Converts a start position to an offset, for a reader of committed records. Without a position: the start of the log.
+     *
+     * @throws Refusal like {@link #read}
+     */
     public long offsetOf(Start position) {
         return offsetOf(position, replica.stableOffset());
     }
 
     /** Like {@link #offsetOf(Start)}, for a reader for which the log ends at {@code end}. */
     public long offsetOf(Start position, long end) {
+        return offsetOf(position, end, this::offsetAt);
+    }
+
+    /** Like {@link #offsetOf(Start)}, but converts a time with {@link #lowerBoundAt}. */
+    public long lowerBoundOf(Start position) {
+        return offsetOf(position, replica.stableOffset(), this::lowerBoundAt);
+    }
+
+    private long offsetOf(Start position, long end, LongUnaryOperator offsetAt) {
         return switch (position.getAtCase()) {
             case OFFSET -> position.getOffset();
             case TIME ->
                 Math.max(
-                        startOffset(),
+                        firstOffset(),
                         Math.min(
                                 end,
-                                offsetAt(position.getTime().getSeconds() * 1000
+                                offsetAt.applyAsLong(position.getTime().getSeconds() * 1000
                                         + position.getTime().getNanos() / 1_000_000)));
             case LATEST -> end;
-            default -> startOffset();
+            default -> firstOffset();
         };
     }
 
-    /** Start offset that would leave at most this many bytes in the log; see {@link PartitionLog#offsetKeeping}. */
+    /** Start offset that would leave at most this many bytes in the log, but cut no object; see {@link PartitionLog#offsetKeeping}. */
     public long offsetKeeping(long bytesMax) {
-        return replica.ask(
-                open -> open.log().offsetKeeping(bytesMax), hibernated -> hibernated.offsetKeeping(bytesMax));
+        return inTierOr(
+                () -> tier().offsetKeeping(bytesMax - localBytesFrom(localStart())),
+                () -> replica.ask(
+                        open -> open.log().offsetKeeping(bytesMax), hibernated -> hibernated.offsetKeeping(bytesMax)));
+    }
+
+    /** When the first record from this offset on was appended; in the tier, the first record of its object. Empty if there is none. */
+    public OptionalLong appendMsFrom(long offset, long untilOffset) {
+        return atOneBoundary(() -> {
+            long localStart = localStart();
+            if (offset < localStart) {
+                TierObject object = tier().containing(offset);
+                if (object != null && object.getRecords() > 0) {
+                    return OptionalLong.of(object.getFirstAppendMs());
+                }
+            }
+            return read(Math.max(offset, localStart), untilOffset, 1).batches().stream()
+                    .mapToLong(BatchEntry::appendMs)
+                    .findFirst();
+        });
     }
 
     // ---- figures
 
     @Override
     public RecordCount count(long from, long until) {
-        return counts.between(from, until);
+        return atOneBoundary(() -> {
+            RecordCount local = counts.between(from, until);
+            return from < localStart() && hasObjects() ? local.plus(tier().count(from, until, skipped())) : local;
+        });
     }
 
     /** Size in bytes of the batches that the log retains. */
     public long bytesKept() {
-        return replica.ask(open -> open.log().bytesKept(), HibernatedLog::bytesKept);
+        return bytesFrom(0);
+    }
+
+    /** Size in bytes of the batches from this offset on. An object counts whole. */
+    public long bytesFrom(long offset) {
+        return atOneBoundary(() -> localBytesFrom(Math.max(offset, localStart()))
+                + (offset < localStart() && hasObjects() ? tier().bytesFrom(offset) : 0));
+    }
+
+    private long localBytesFrom(long offset) {
+        return replica.ask(open -> open.log().bytesFrom(offset), hibernated -> hibernated.bytesFrom(offset));
     }
 
     public long bytesOnDisk() {
@@ -231,7 +360,7 @@ public final class ReplicaLog implements ReadableLog {
     // ---- failures
 
     Refusal outOfRange(long offset) {
-        long start = startOffset();
+        long start = firstOffset();
         long end = replica.highWatermark();
         return Refusal.of(
                 ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
@@ -257,5 +386,17 @@ public final class ReplicaLog implements ReadableLog {
         return Refusal.of(
                 ErrorReason.ERROR_REASON_UNAVAILABLE,
                 "try again: this replica is replacing its log: " + e.getMessage());
+    }
+
+    /** Starts to download what a read at this offset needs. Null if the read would not wait; otherwise see {@link Refusal#awaited}. */
+    public @Nullable CompletableFuture<Void> download(long offset) {
+        try {
+            if (isOffloaded(offset)) {
+                tier().read(offset, offset + 1, 1, ReadMemory.FRESH);
+            }
+            return null;
+        } catch (Refusal e) {
+            return Refusal.awaited(e);
+        }
     }
 }

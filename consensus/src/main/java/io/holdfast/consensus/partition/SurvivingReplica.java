@@ -83,7 +83,7 @@ public final class SurvivingReplica {
     private long lastAppendMs(long endOffset) throws IOException {
         try {
             long end = replica.log().recordsEnd(endOffset);
-            List<BatchEntry> last = end <= replica.log().startOffset()
+            List<BatchEntry> last = end <= replica.log().localStart()
                     ? List.of()
                     : replica.log().look(end - 1, end, 1).batches();
             return last.isEmpty() ? 0 : last.get(0).appendMs();

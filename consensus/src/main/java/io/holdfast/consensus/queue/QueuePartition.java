@@ -51,6 +51,7 @@ public interface QueuePartition extends Leadership {
     /** Index of the last Raft entry that this replica has applied. */
     long appliedIndex();
 
+    /** The start of the local log. Queue groups do not read from the tier. */
     long startOffset();
 
     long highWatermark();

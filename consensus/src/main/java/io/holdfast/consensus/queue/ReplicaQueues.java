@@ -5,6 +5,7 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.component.EntryProposer;
+import io.holdfast.consensus.component.ReadableLog;
 import io.holdfast.consensus.component.Replica;
 import io.holdfast.consensus.component.ReplicaComponent;
 import io.holdfast.consensus.component.ReplicaLeadership;
@@ -259,7 +260,7 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
 
     @Override
     public long startOffset() {
-        return replica().log().startOffset();
+        return replica().log().localStart();
     }
 
     @Override
@@ -289,11 +290,24 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
 
     @Override
     public long offsetAt(long timeMs) {
-        return replica().log().offsetAt(timeMs);
+        return replica().log().lowerBoundAt(timeMs);
     }
 
     @Override
     public Runnable whenReadable(long offset, Runnable wake) {
         return replica().whenReadable(offset, wake);
+    }
+
+    /**
+     * @throws Refusal if a group that continues at this offset would skip records, because they are in the tier. It is not
+     *     OFFSET_OUT_OF_RANGE, after which clients and gateways move to one end of the log
+     */
+    public void checkLocal(long offset) {
+        ReadableLog log = replica().log();
+        if (Math.max(offset, log.firstOffset()) < log.localStart()) {
+            throw Refusal.invalid("choose an offset from " + log.localStart()
+                    + " on, or use a consumer group: the earlier records of partition " + group().partition()
+                    + " are in the tier, where queue groups cannot read them");
+        }
     }
 }

@@ -296,7 +296,7 @@ public final class ReplicaStream implements ReplicaComponent {
                         table.isStream() ? Math.min(trimmable, table.firstOffset(replica.highWatermark())) : 0));
         release.setReleasedBefore(replica.log().startWithout(release.getReleasedBefore()));
         return release.getReleasedCount() > 0
-                        || release.getReleasedBefore() > replica.log().startOffset()
+                        || release.getReleasedBefore() > replica.log().localStart()
                 ? release
                 : null;
     }

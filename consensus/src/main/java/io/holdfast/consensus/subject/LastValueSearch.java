@@ -86,7 +86,7 @@ public final class LastValueSearch {
 
     /** Scans only the records that are not indexed yet. */
     Page byIndex(IndexView index) throws IOException {
-        if (index.coverage().from() > log.startOffset()) {
+        if (index.coverage().from() > log.localStart()) {
             return byScan();
         }
         long indexedUntil = Math.min(from.asOf(), index.coverage().until());
@@ -100,14 +100,14 @@ public final class LastValueSearch {
         BoundedReads reads = new BoundedReads(log, limits.lastValuesScanWork());
         boolean isExact = selection.filters().stream().allMatch(SubjectFilter::isExact);
         long subjectsMax = isExact ? Set.copyOf(selection.filters()).size() : Long.MAX_VALUE;
-        long offsets = log.skipped().used(Math.max(floor, log.startOffset()), from.asOf());
+        long offsets = log.skipped().used(Math.max(floor, log.localStart()), from.asOf());
         if (getsIndex && !isExact && offsets > limits.lastValuesScanWork() / BoundedReads.RECORD_WORK) {
             throw tooLong();
         }
         Set<Subject> seen = new HashSet<>();
         long end = from.asOf();
         for (long window = FIRST_WINDOW; seen.size() < subjectsMax; window *= 2) {
-            long begin = Math.max(Math.max(floor, log.startOffset()), end - window);
+            long begin = Math.max(Math.max(floor, log.localStart()), end - window);
             if (begin >= end) {
                 return;
             }
@@ -134,7 +134,7 @@ public final class LastValueSearch {
                 });
             } catch (Refusal e) {
                 checkTrimmed(at, e);
-                at = log.startOffset();
+                at = log.localStart();
             }
         }
     }
@@ -151,7 +151,7 @@ public final class LastValueSearch {
 
     private void walk(IndexView index, long indexedUntil) throws IOException {
         IndexView.Walk walk = index.new Walk(selection.filters(), from.key());
-        long start = log.startOffset();
+        long start = log.localStart();
         for (byte[] rest = walk.rest(); rest != null && isBeforeCut(rest); rest = walk.rest()) {
             if (index.steps() >= limits.steps()) {
                 cut = rest;
@@ -196,7 +196,7 @@ public final class LastValueSearch {
         long bytes = 0;
         for (Map.Entry<byte[], Long> subject : last.entrySet()) {
             byte[] key = subject.getKey();
-            for (long offset = subject.getValue(); offset >= log.startOffset(); offset = earlier.offset(key, offset)) {
+            for (long offset = subject.getValue(); offset >= log.localStart(); offset = earlier.offset(key, offset)) {
                 Page endsHere = new Page(records, new Position(from.asOf(), key, offset + 1));
                 if (reads.isSpent() && !ahead.containsKey(offset)) {
                     return endsHere;
@@ -237,7 +237,7 @@ public final class LastValueSearch {
     }
 
     private void checkTrimmed(long offset, Refusal failure) {
-        if (failure.reason() != ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE || offset >= log.startOffset()) {
+        if (failure.reason() != ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE || offset >= log.localStart()) {
             throw failure;
         }
     }

@@ -54,7 +54,7 @@ public final class ReplicaSubjects implements ReplicaComponent {
 
     private @Nullable ReadPlan plan(SubjectSelection selection, long from, long until) {
         ReplicaIndex rows = index;
-        if (rows == null || until - from < (long) STEPS_MIN * limits.recordsPerStep() || from < log.startOffset()) {
+        if (rows == null || until - from < (long) STEPS_MIN * limits.recordsPerStep() || from < log.localStart()) {
             return null;
         }
         try {

@@ -15,6 +15,7 @@ import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.ratis.RaftTrio;
 import io.holdfast.consensus.ratis.host.RatisHost;
 import io.holdfast.consensus.schedule.ScheduleResources;
+import io.holdfast.consensus.tier.ObjectCache;
 import io.holdfast.storage.state.StateTables;
 import java.io.Closeable;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 
 /** A partition with one replica, in this process. */
 public final class SinglePartition implements Closeable {
@@ -41,6 +43,13 @@ public final class SinglePartition implements Closeable {
         }
     };
 
+    private static final ObjectCache.Store NO_TIER = () -> {
+        throw new IOException("there is no tier");
+    };
+    private static final CheckpointSource NO_SOURCE = (node, request, part) -> {
+        throw new IOException("there is nothing to copy");
+    };
+
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final PayloadReaders readers = new PayloadReaders(1);
     private final List<Peer> peers;
@@ -50,6 +59,11 @@ public final class SinglePartition implements Closeable {
     private final PartitionReplica replica;
 
     public SinglePartition(Path folder) throws IOException, InterruptedException {
+        this(folder, NO_TIER, System::currentTimeMillis);
+    }
+
+    public SinglePartition(Path folder, ObjectCache.Store tier, LongSupplier clockMs)
+            throws IOException, InterruptedException {
         int port = RaftTrio.freePort();
         peers = List.of(new Peer(1, "i", "127.0.0.1:" + port));
         tables = StateTables.open(folder.resolve("state"), folder.resolve("native"));
@@ -59,7 +73,7 @@ public final class SinglePartition implements Closeable {
                 port,
                 folder.resolve("raft"),
                 RaftTrio.settings(Duration.ofSeconds(1), 4 << 20, 1_000_000));
-        partitions = host(folder, tables, readers, timer, node -> "");
+        partitions = host(folder, tables, readers, timer, node -> "", NO_SOURCE, tier, clockMs);
         replica = partitions.hibernated(raft, GroupId.ofPartition(7, 0), ClosedState.neverOpened(peers), STAYS_CLOSED);
         raft.start();
         open();
@@ -73,9 +87,7 @@ public final class SinglePartition implements Closeable {
             ScheduledExecutorService timer,
             IntFunction<String> addressOf)
             throws IOException {
-        return host(folder, tables, readers, timer, addressOf, (node, request, part) -> {
-            throw new IOException("there is nothing to copy");
-        });
+        return host(folder, tables, readers, timer, addressOf, NO_SOURCE);
     }
 
     static PartitionHost host(
@@ -86,6 +98,19 @@ public final class SinglePartition implements Closeable {
             IntFunction<String> addressOf,
             CheckpointSource source)
             throws IOException {
+        return host(folder, tables, readers, timer, addressOf, source, NO_TIER, System::currentTimeMillis);
+    }
+
+    private static PartitionHost host(
+            Path folder,
+            StateTables tables,
+            PayloadReaders readers,
+            ScheduledExecutorService timer,
+            IntFunction<String> addressOf,
+            CheckpointSource source,
+            ObjectCache.Store tier,
+            LongSupplier clockMs)
+            throws IOException {
         return new PartitionHost(
                 folder.resolve("partitions"),
                 tables,
@@ -94,7 +119,7 @@ public final class SinglePartition implements Closeable {
                 new GroupListener() {},
                 timer,
                 addressOf,
-                System::currentTimeMillis,
+                clockMs,
                 timer,
                 new PartitionComponents(
                         new QueueResources(
@@ -109,6 +134,7 @@ public final class SinglePartition implements Closeable {
                                 100,
                                 MemoryBudget.ofThisHeap().state()),
                         new ScheduleResources(timer, System::currentTimeMillis, late -> {}),
+                        new ObjectCache(tier, MemoryShare.of(4 << 20), timer),
                         topicId -> null),
                 new PartitionSettings(1 << 20, 1 << 20, 1 << 20, MemoryShare.of(1 << 20)));
     }

@@ -152,6 +152,11 @@ final class MemoryReplica implements ReadableLog, IndexSource {
     }
 
     @Override
+    public long localStart() {
+        return startOffset();
+    }
+
+    @Override
     public long stableOffset() {
         return stable;
     }
@@ -178,7 +183,7 @@ final class MemoryReplica implements ReadableLog, IndexSource {
     }
 
     @Override
-    public long offsetAt(long timeMs) {
+    public long lowerBoundAt(long timeMs) {
         throw new UnsupportedOperationException();
     }
 }

@@ -193,7 +193,7 @@ class ParticipantTest {
 
     private List<Long> offsets() {
         List<Long> offsets = new ArrayList<>();
-        for (long at = replica.log().startOffset(); at < replica.stableOffset(); ) {
+        for (long at = replica.log().firstOffset(); at < replica.stableOffset(); ) {
             LogSlice slice = replica.log().read(at, replica.stableOffset(), 1 << 20);
             slice.batches().stream().map(BatchEntry::baseOffset).forEach(offsets::add);
             at = slice.nextOffset();

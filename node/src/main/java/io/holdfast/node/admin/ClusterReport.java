@@ -217,16 +217,19 @@ final class ClusterReport {
                 damage = replica.damage() != null ? replica.damage() : damage;
                 status.setRole(role(replica))
                         .setTerm(replica.group().term())
-                        .setLogStartOffset(replica.log().startOffset())
+                        .setLogStartOffset(replica.log().firstOffset())
                         .setHighWatermark(replica.highWatermark())
                         .setSkippedOffsets(
-                                replica.log().skipped().within(replica.log().startOffset(), replica.highWatermark()))
+                                replica.log().skipped().within(replica.log().firstOffset(), replica.highWatermark()))
                         .setAppliedIndex(Math.max(0, replica.group().appliedIndex()))
                         .setCommittedIndex(Math.max(0, replica.group().committedIndex()))
                         .setBytesOnDisk(replica.log().bytesOnDisk());
                 if (countsRecords) {
                     RecordCount count = replica.log().count(0, Long.MAX_VALUE);
                     status.setRecords(count.records()).setRecordsIsUpperBound(count.isUpperBound());
+                }
+                if (state.image().tier().has(topic.getTopicId())) {
+                    status.setTier(replica.tier().status());
                 }
                 addOldestTransaction(status, replica, maySee);
                 holders.lastHold(group)

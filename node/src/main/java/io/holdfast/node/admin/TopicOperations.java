@@ -6,6 +6,7 @@ import io.holdfast.consensus.memory.StateMemory;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.metadata.SubjectClaims;
+import io.holdfast.consensus.metadata.TierRules;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicSplits;
 import io.holdfast.consensus.metadata.TopicUse;
@@ -144,6 +145,7 @@ public final class TopicOperations {
                     .setConfig(command.getConfig())
                     .setDeadLettersOf(command.getDeadLettersOf())
                     .build();
+            TierRules.check(TierRules.ofTopic(image, row, row.getConfig()));
             return CompletableFuture.completedFuture(created(row));
         }
         if (image.topic(request.getName()) == null) {

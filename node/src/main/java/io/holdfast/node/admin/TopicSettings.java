@@ -76,8 +76,11 @@ public final class TopicSettings {
         if (!isWithin(config.getKeepSettledFor(), 0, SECONDS_MAX)) {
             throw Refusal.invalid("set keep_settled_for to 0 s to 1,000 years");
         }
-        if (config.getRetainBytes() < 0) {
-            throw Refusal.invalid("use a retain_bytes of 0 or more");
+        if (!isWithin(config.getRetainLocalFor(), 0, SECONDS_MAX)) {
+            throw Refusal.invalid("set retain_local_for to 0 s to 1,000 years");
+        }
+        if (config.getRetainBytes() < 0 || config.getRetainLocalBytes() < 0) {
+            throw Refusal.invalid("use a retain_bytes and a retain_local_bytes of 0 or more");
         }
         if (config.getSettled() == SettledRetention.UNRECOGNIZED) {
             throw Refusal.invalid("choose a retention that this version knows");

@@ -6,6 +6,7 @@ import io.holdfast.consensus.memory.StateMemory;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.metadata.SubjectClaims;
+import io.holdfast.consensus.metadata.TierRules;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.internal.v1.MetadataCommand;
@@ -133,6 +134,7 @@ final class TopicUpdates {
                 access, context, "UpdateTopic", topic.getConfig().getSubjectsList(), subjects);
         SubjectClaims.check(image, topic.getName(), subjects);
         SubjectClaims.checkRemembered(image, topic, subjects);
+        TierRules.check(TierRules.ofTopic(image, topic, wanted));
         return topic;
     }
 

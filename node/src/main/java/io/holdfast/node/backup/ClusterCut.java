@@ -256,7 +256,7 @@ final class ClusterCut {
         PartitionCut.Builder cut = end(partition).getPartition().toBuilder();
         CutPositionsResponse earlier = positions.get(partition);
         if (earlier != null) { // to delete an input marks it as done too
-            cut.setStartOffset(earlier.getStartOffset());
+            cut.setStartOffset(earlier.getStartOffset()).setLocalStartOffset(earlier.getLocalStartOffset());
         }
         return cut.setKeys(keys(topic, partition.partition()));
     }

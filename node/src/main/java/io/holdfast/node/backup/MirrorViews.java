@@ -176,6 +176,7 @@ final class MirrorViews {
     private InspectPartitionResponse inspect(PartitionReplica replica, InspectPartitionRequest request) {
         List<GroupRow> groups = request.getQueueGroupsList();
         InspectPartitionResponse.Builder response = InspectPartitionResponse.newBuilder();
+        response.getPartitionBuilder().setLocalStartOffset(PartitionCuts.localStart(replica));
         Map<Long, QueuePositionCut> started = groups.isEmpty() ? Map.of() : replica.ask(QueueTable.TYPE, QueueCuts::of);
         for (GroupRow group : groups) {
             QueuePositionCut position = started.get(group.getGroupId());
@@ -192,7 +193,7 @@ final class MirrorViews {
                     .setNumbers(MirroredNumbers.of(replica, topic).toByteString());
         }
         ReplicaLog log = replica.log();
-        long start = log.startOffset();
+        long start = log.firstOffset();
         long stable = Math.max(start, replica.stableOffset());
         response.getPartitionBuilder()
                 .setStartOffset(start)

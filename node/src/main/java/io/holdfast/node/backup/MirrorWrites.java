@@ -202,6 +202,7 @@ final class MirrorWrites {
                         partition,
                         () -> {
                             PartitionReplica replica = log.appends().leaderReplica(partition);
+                            replica.queues().checkLocal(seek.getOffset());
                             return replica.activate()
                                     .thenCompose(ok -> replica.queues()
                                             .coordinator()

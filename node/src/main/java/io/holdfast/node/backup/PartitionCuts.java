@@ -47,7 +47,8 @@ public final class PartitionCuts {
 
     private static CutPositionsResponse positionsOf(PartitionReplica replica) {
         return CutPositionsResponse.newBuilder()
-                .setStartOffset(replica.log().startOffset())
+                .setStartOffset(replica.log().firstOffset())
+                .setLocalStartOffset(localStart(replica))
                 .putAllQueueGroups(replica.ask(QueueTable.TYPE, QueueCuts::of))
                 .addAllConsumerGroups(replica.ask(ConsumerGroupTable.TYPE, ConsumerGroupViews::cut))
                 .build();
@@ -89,8 +90,14 @@ public final class PartitionCuts {
     /** Records leave the schedule for the log, so it comes first. */
     private static PartitionCut.Builder extent(PartitionReplica replica) {
         return replica.ask(ScheduleTable.TYPE, ScheduleTable::cut)
-                .setStartOffset(replica.log().startOffset())
+                .setStartOffset(replica.log().firstOffset())
+                .setLocalStartOffset(localStart(replica))
                 .setEndOffset(replica.log().nextOffset());
+    }
+
+    /** It must be read before the positions of the queue groups, which are then not below it. 0 if no record is in the tier. */
+    static long localStart(PartitionReplica replica) {
+        return replica.log().hasObjects() ? replica.log().localStart() : 0;
     }
 
     static List<Long> unrelayed(PartitionReplica replica, long end) {

@@ -40,11 +40,11 @@ public final class CompactionDue {
             throws IOException {
         CompactionState state = replica.compaction().state();
         long afterMs = afterMs(config);
-        long start = replica.log().startOffset();
+        long start = replica.log().localStart();
         long dirtyFrom = Math.max(start, state.getCompactedTo());
         // A record that may still be aborted must not supersede another one.
         long stable = replica.stableOffset();
-        long old = afterMs == 0 ? stable : Math.min(stable, replica.log().offsetAt(nowMs - afterMs));
+        long old = afterMs == 0 ? stable : Math.min(stable, replica.log().lowerBoundAt(nowMs - afterMs));
         long bound = Math.min(unsettled, old);
         long to = Math.max(dirtyFrom, bound);
         long tombstones = tombstonesStay ? 0 : Math.min(bound, tombstonesMayGoTo(replica, config, nowMs));
@@ -65,7 +65,7 @@ public final class CompactionDue {
             return false;
         }
         long all = replica.log().bytesKept();
-        long dirty = replica.compaction().bytesFrom(from) - replica.compaction().bytesFrom(to);
+        long dirty = replica.log().bytesFrom(from) - replica.log().bytesFrom(to);
         if (dirty >= DIRTY_BYTES_MIN && dirty >= all / 2) {
             return true;
         }

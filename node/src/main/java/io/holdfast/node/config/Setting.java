@@ -62,6 +62,8 @@ public enum Setting {
     STORAGE_DISK_FREE_MIN("storage.disk-free-min", "256MiB"),
     STORAGE_SCRUB_INTERVAL("storage.scrub-interval", "168h"),
     STORAGE_SCRUB_RATE("storage.scrub-rate", "8MiB"),
+    STORAGE_TIER_OBJECT_SIZE("storage.tier-object-size", "64MiB"),
+    STORAGE_TIER_DELETE_AFTER("storage.tier-delete-after", "1h"),
     STORAGE_COMPACTION_MEMORY("storage.compaction-memory", "32MiB"),
     STORAGE_COMPACTION_LAG("storage.compaction-lag", "60s"),
     STORAGE_COMPACTION_RATE("storage.compaction-rate", "32MiB"),

@@ -24,8 +24,8 @@ import io.holdfast.node.request.AnyReplica;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.task.PendingWork;
 import io.holdfast.record.WallClock;
-import io.holdfast.storage.log.LogSlice;
 import io.holdfast.v1.ConsumerGroupConfig;
+import io.holdfast.v1.Start;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -161,17 +161,26 @@ final class LocalShards {
         if (request.getAfterTrims()) {
             return trims.whenDone(replica.group().group())
                     .thenCompose(ok -> replica.barrier())
-                    .thenApply(ok -> measure(replica, request));
+                    .thenApply(ok -> measureExactly(replica, request));
         }
         return request.getFresh()
-                ? replica.barrier().thenApply(ok -> measure(replica, request))
-                : CompletableFuture.completedFuture(measure(replica, request));
+                ? replica.barrier().thenApply(ok -> measureExactly(replica, request))
+                : CompletableFuture.completedFuture(measure(replica, request.getPosition()));
     }
 
-    private static MeasureLagResponse measure(PartitionReplica replica, MeasureLagRequest request) {
+    /** A seek needs the exact offset of a time. In the tier, that is refused until it is downloaded, and the sender retries. */
+    private static MeasureLagResponse measureExactly(PartitionReplica replica, MeasureLagRequest request) {
+        return measure(
+                replica,
+                Start.newBuilder()
+                        .setOffset(replica.log().offsetOf(request.getPosition()))
+                        .build());
+    }
+
+    private static MeasureLagResponse measure(PartitionReplica replica, Start position) {
         long nowMs = WallClock.millis();
-        long start = replica.log().startOffset();
-        PartitionLag lag = PartitionLag.of(replica, request.getPosition());
+        long start = replica.log().firstOffset();
+        PartitionLag lag = PartitionLag.of(replica, position);
         long readable = lag.end();
         long offset = lag.from();
         long end = replica.highWatermark();
@@ -185,12 +194,11 @@ final class LocalShards {
                 .setRecords(lag.records())
                 .setOffset(offset);
         if (lag.records() > 0) {
-            LogSlice slice = replica.log().read(offset, readable, 1);
-            if (!slice.batches().isEmpty()) {
-                measured.setAgeMs(Math.max(0, nowMs - slice.batches().get(0).appendMs()));
-            }
+            replica.log()
+                    .appendMsFrom(offset, readable)
+                    .ifPresent(appendMs -> measured.setAgeMs(Math.max(0, nowMs - appendMs)));
         }
-        long minuteAgo = replica.log().offsetAt(nowMs - TimeUnit.SECONDS.toMillis(RATE_SECONDS));
+        long minuteAgo = replica.log().lowerBoundAt(nowMs - TimeUnit.SECONDS.toMillis(RATE_SECONDS));
         measured.setProducedPerSecond(skipped.used(minuteAgo, end) / (double) RATE_SECONDS);
         return measured.build();
     }

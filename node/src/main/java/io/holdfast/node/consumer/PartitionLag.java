@@ -10,12 +10,12 @@ import io.holdfast.v1.Start;
  * @param end offset after the last record that it can get. Records that are aborted or not committed yet are no work
  */
 public record PartitionLag(long from, long end, long records) {
-    /** May read from disk, but does not activate the replica. */
+    /** May read from disk, but neither from the tier nor does it activate the replica. */
     public static PartitionLag of(PartitionReplica replica, Start position) {
         long end = replica.log().recordsEnd(replica.stableOffset());
         long from = Math.max(
-                replica.log().startOffset(),
-                Math.min(replica.highWatermark(), replica.log().offsetOf(position)));
+                replica.log().firstOffset(),
+                Math.min(replica.highWatermark(), replica.log().lowerBoundOf(position)));
         return new PartitionLag(from, end, replica.log().count(from, end).records());
     }
 }

@@ -17,5 +17,7 @@ public enum Cause {
     /** A client asks for it. */
     TRIM,
     /** The source of their mirror has deleted them. */
-    SOURCE
+    SOURCE,
+    /** They move to the tier, where only readers of the log find them. */
+    OFFLOAD
 }

@@ -44,24 +44,24 @@ public enum Holder {
             case QUEUE_GROUP ->
                 switch (cause) {
                     case AGE, SIZE -> protects;
-                    case SETTLED, COMPACTION -> true;
+                    case SETTLED, COMPACTION, OFFLOAD -> true;
                     case STREAM_SETTLED, STREAM, TRIM, SOURCE -> false;
                 };
             case CONSUMER_GROUP ->
                 switch (cause) {
                     case AGE, SIZE -> protects;
                     case SETTLED -> true;
-                    case COMPACTION, STREAM_SETTLED, STREAM, TRIM, SOURCE -> false;
+                    case COMPACTION, STREAM_SETTLED, STREAM, TRIM, SOURCE, OFFLOAD -> false;
                 };
             case SNAPSHOT ->
                 switch (cause) {
-                    case AGE, SETTLED, STREAM_SETTLED -> true;
+                    case AGE, SETTLED, STREAM_SETTLED, OFFLOAD -> true;
                     case SIZE -> protects;
                     case COMPACTION, STREAM, TRIM, SOURCE -> false;
                 };
             case BOUND_QUEUE, ORIGINAL ->
                 switch (cause) {
-                    case AGE, SIZE, SETTLED, COMPACTION, STREAM, TRIM -> true;
+                    case AGE, SIZE, SETTLED, COMPACTION, STREAM, TRIM, OFFLOAD -> true;
                     case STREAM_SETTLED -> false;
                     case SOURCE -> false; // the source has asked its own holders
                 };
@@ -72,7 +72,7 @@ public enum Holder {
                                 || (isFallback
                                         && topic.getConfig().getRetainFor().equals(SubjectHomes.FALLBACK_AGE));
                     case SIZE -> protects || isFallback;
-                    case SETTLED -> true;
+                    case SETTLED, OFFLOAD -> true;
                     case STREAM -> StreamGroups.hasSettledRetention(topic);
                     case COMPACTION, STREAM_SETTLED, TRIM, SOURCE -> false;
                 };
@@ -80,7 +80,7 @@ public enum Holder {
                 switch (cause) {
                     case AGE, SIZE, SETTLED, STREAM -> !isDiskFull;
                     case COMPACTION, TRIM, SOURCE -> true;
-                    case STREAM_SETTLED -> false;
+                    case STREAM_SETTLED, OFFLOAD -> false;
                 };
         };
     }

@@ -81,7 +81,7 @@ public final class RecordHolders {
      */
     public @Nullable TrimCommand planTrim(PartitionReplica replica, Map<Cause, Long> due, long unread) {
         long before = replica.log().startWithout(deletableUntil(replica, due, unread));
-        if (before <= replica.log().startOffset()) {
+        if (before <= replica.log().firstOffset()) {
             return null;
         }
         // A group can move back, and a snapshot can be saved, before the command is applied. So replicas check these
@@ -121,7 +121,7 @@ public final class RecordHolders {
     /** The earliest hold against each cause that has one. */
     private Map<Cause, Hold> holds(PartitionReplica replica, Map<Cause, Long> due, long unread) {
         TopicRow topic = topic(replica);
-        long start = replica.log().startOffset();
+        long start = replica.log().firstOffset();
         Map<Cause, Hold> holds = new EnumMap<>(Cause.class);
         for (Holder holder : Holder.values()) {
             Map<Cause, Long> left = limited(due, holds);
@@ -149,7 +149,10 @@ public final class RecordHolders {
             case CONSUMER_GROUP -> unread;
             case SNAPSHOT -> neededBySnapshots(replica);
             case BOUND_QUEUE -> replica.relay().needed();
-            case ORIGINAL -> originals.firstNeeded(topic, replica);
+            case ORIGINAL ->
+                due.containsKey(Cause.OFFLOAD)
+                        ? originals.firstLocal(topic, replica)
+                        : originals.firstNeeded(topic, replica);
             case SESSION -> {
                 SessionNeeds needs = sessions.get();
                 // The sessions of a copy are older than its records, so only its source can tell what they need.
@@ -177,7 +180,8 @@ public final class RecordHolders {
         return groups.isEmpty() ? NONE : replica.queues().coordinator().views().needed(groups);
     }
 
-    private List<Long> queueGroups(PartitionReplica replica) {
+    /** The ids of the queue groups that use a partition. */
+    public List<Long> queueGroups(PartitionReplica replica) {
         return state.image().groupsUsing(replica.group().group()).stream()
                 .filter(group -> !QueuePolicy.excludes(
                         group.getConfig(), replica.group().group().partition()))

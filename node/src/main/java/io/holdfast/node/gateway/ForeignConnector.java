@@ -10,5 +10,5 @@ public interface ForeignConnector {
      * @param compression of the batches that it returns; NONE keeps that of each batch
      * @throws IllegalArgumentException if the settings are not valid
      */
-    ForeignCluster connect(Map<String, String> properties, Compression compression);
+    ForeignCluster connect(Map<String, String> properties, Compression compression, boolean targetHasTier);
 }

@@ -106,13 +106,15 @@ public final class BackupOperations {
         checkOffset(request.getNextOffset());
         checkOffset(request.getStartOffset());
         checkOffset(request.getKeptOffset());
+        checkOffset(request.getLocalStartOffset());
         List<Placed> batches = batches(request.getBatches());
         PartitionReplica replica = batches.isEmpty() ? appends.leaderReplica(group) : appends.leaderWithSpace(group);
         holders.originals()
                 .reported(
                         replica,
                         request.getEpoch(),
-                        request.hasKeptOffset() ? request.getKeptOffset() : RecordHolders.NONE);
+                        request.hasKeptOffset() ? request.getKeptOffset() : RecordHolders.NONE,
+                        request.getLocalStartOffset());
         if (request.hasKeptOffset() && isOnlyReport(request)) { // a hibernated partition stays closed
             return replica.quietBarrier().thenApply(ok -> replica.log().nextOffset());
         }

@@ -1,5 +1,6 @@
 package io.holdfast.node.log;
 
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
@@ -90,6 +91,10 @@ final class LastValueReads {
         TopicRow topic = node.state().image().topic(group.topicId());
         LastValueSearch.Page page = replica.subjects()
                 .lastValues(selection, from, recordsMax, bytesMax, topic != null && SubjectHomes.storesSubjects(topic));
+        if (replica.log().hasObjects()) { // after the search, because records can move during it
+            throw Refusal.invalid(
+                    "read the records instead: the last value of a subject can be in the tier, which has no index of subjects");
+        }
         ReadLastValuesResponse.Builder response =
                 ReadLastValuesResponse.newBuilder().setNextOffset(from.asOf());
         for (FoundRecord found : page.records()) {

@@ -309,8 +309,11 @@ public final class LogOperations {
                     .clearPartitions()
                     .addPartitions(partition)
                     .build();
-            Function<PartitionReplica, LookupOffsetsResponse> find =
-                    replica -> found(partition, offsetIn(replica, request));
+            long deadline = context.deadlineNanos();
+            Function<PartitionReplica, CompletableFuture<LookupOffsetsResponse>> find = replica -> reads.startOffset(
+                            replica, request.getAt(), Isolation.of(request.getUncommitted()), deadline)
+                    .thenCompose(offset -> TierWaits.ask(
+                            deadline, node.executor(), () -> found(partition, facts(replica, offset, request))));
             Function<Channel, ListenableFuture<LookupOffsetsResponse>> remote =
                     other -> LogServiceGrpc.newFutureStub(other).lookupOffsets(alone);
             one = context.acceptsAnyReplica()
@@ -318,8 +321,7 @@ public final class LogOperations {
                             .read(
                                     context,
                                     group,
-                                    () -> CompletableFuture.completedFuture(
-                                            find.apply(AnyReplica.local(node.state(), group))),
+                                    () -> find.apply(AnyReplica.local(node.state(), group)),
                                     remote,
                                     found(partition, PartitionOffset.newBuilder()))
                     : intact.onReplica(
@@ -328,7 +330,7 @@ public final class LogOperations {
                             false,
                             () -> {
                                 PartitionReplica replica = reads.replica(group);
-                                return replica.barrier().thenApply(ok -> find.apply(replica));
+                                return replica.barrier().thenCompose(ok -> find.apply(replica));
                             },
                             remote);
         } catch (Refusal e) {
@@ -342,9 +344,8 @@ public final class LogOperations {
                         .build());
     }
 
-    private PartitionOffset.Builder offsetIn(PartitionReplica replica, LookupOffsetsRequest request) {
-        long offset = reads.startOffset(replica, request.getAt(), Isolation.of(request.getUncommitted()));
-        long start = replica.log().startOffset();
+    private static PartitionOffset.Builder facts(PartitionReplica replica, long offset, LookupOffsetsRequest request) {
+        long start = replica.log().firstOffset();
         SkippedOffsets skipped = replica.log().skipped().between(start, offset);
         PartitionOffset.Builder found = PartitionOffset.newBuilder()
                 .setOffset(offset)
@@ -352,7 +353,7 @@ public final class LogOperations {
                 .addAllSkipped(skipped.bounds());
         if (request.getFindLast()) {
             long end = replica.log().recordsEnd(offset);
-            if (end > replica.log().startOffset()) { // a trim may have moved the start
+            if (end > replica.log().firstOffset()) { // a trim may have moved the start
                 found.setLastOffset(end - 1);
             }
         }

@@ -39,6 +39,9 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
     private static final long OPEN_TIMEOUT_SECONDS = 5;
     private static final long SIGN_OF_LIFE_SECONDS = 5;
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Then the client learns that the store does not answer, and may ask another node. */
+    private static final long TIER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     /** Slices sent in one step, before other streams get the thread. */
     private static final int SLICES_PER_STEP = 8;
 
@@ -62,7 +65,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
     private long byteCredit;
     private long sentNanos = System.nanoTime();
     private boolean hasReachedEnd;
-    private boolean awaitsMemory;
+    private boolean isSliceUnderWay;
 
     private static final class Open {
         final GroupId group;
@@ -135,23 +138,17 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
                         null);
         ended.thenRun(listed::cancel);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(OPEN_TIMEOUT_SECONDS);
-        reads.fresh(replica, request.getConsistency(), deadline).whenComplete((ok, failure) -> {
-            if (failure != null) {
-                fail(failure);
-                return;
-            }
-            try {
-                open = new Open(
-                        group,
-                        replica,
-                        request,
-                        rack,
-                        reads.startOffset(replica, request.getStart(), Isolation.of(request.getUncommitted())));
-                wake();
-            } catch (Refusal e) {
-                fail(e);
-            }
-        });
+        reads.fresh(replica, request.getConsistency(), deadline)
+                .thenCompose(ok -> reads.startOffset(
+                        replica, request.getStart(), Isolation.of(request.getUncommitted()), deadline))
+                .whenComplete((offset, failure) -> {
+                    if (failure == null) {
+                        open = new Open(group, replica, request, rack, offset);
+                        wake();
+                    } else {
+                        fail(failure);
+                    }
+                });
     }
 
     private void credit(Credit credit) {
@@ -173,7 +170,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
 
     private synchronized void step() {
         Open read = open;
-        if (read == null || closed || awaitsMemory) {
+        if (read == null || closed || isSliceUnderWay) {
             return;
         }
         try {
@@ -201,17 +198,21 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
                     waitForMore(read);
                     return;
                 }
-                CompletableFuture<Void> sent = context.allowance()
-                        .read(
-                                Math.min(byteCredit, reads.bytesMax(read.request)),
-                                ReadAllowance.WAIT_NANOS_UNLIMITED,
-                                context.cancelled(),
-                                grant -> {
-                                    sendSlice(read, grant);
-                                    return CompletableFuture.completedFuture(null);
-                                });
+                long tierDeadline = System.nanoTime() + TIER_WAIT_NANOS;
+                CompletableFuture<Void> sent = TierWaits.repeat(
+                        tierDeadline,
+                        node.streamReads(),
+                        () -> context.allowance()
+                                .read(
+                                        Math.min(byteCredit, reads.bytesMax(read.request)),
+                                        ReadAllowance.WAIT_NANOS_UNLIMITED,
+                                        context.cancelled(),
+                                        grant -> {
+                                            sendSlice(read, grant);
+                                            return CompletableFuture.completedFuture(null);
+                                        }));
                 if (!sent.isDone()) {
-                    awaitsMemory = true;
+                    isSliceUnderWay = true;
                     sent.whenComplete((ok, failure) -> continueAfterWait(failure));
                     return;
                 }
@@ -227,7 +228,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
     }
 
     private synchronized void continueAfterWait(@Nullable Throwable failure) {
-        awaitsMemory = false;
+        isSliceUnderWay = false;
         if (failure == null) {
             wake();
         } else {
@@ -307,7 +308,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
     }
 
     /**
-     * Sends an empty response if the stream waits for records or memory, so that the client can distinguish this from a lost connection.
+     * Sends an empty response if the stream waits for records, memory or the tier, so that the client can distinguish this from a lost connection.
      */
     private synchronized void signOfLife() {
         Open read = open;
@@ -316,7 +317,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
         }
         try {
             read.rack.checkReplica(node.state(), read.group);
-            if (!(waiting.get() || awaitsMemory)) {
+            if (!(waiting.get() || isSliceUnderWay)) {
                 return;
             }
             reads.checkInUse(read.group, read.replica);
@@ -332,7 +333,7 @@ final class ReadStreamCall implements RequestStream<ReadStreamRequest> {
                     .setResponse(ReadResponse.newBuilder()
                             .setNextOffset(read.offset)
                             .setHighWatermark(read.isolation().end(read.replica))
-                            .setLogStartOffset(read.replica.log().startOffset()))
+                            .setLogStartOffset(read.replica.log().firstOffset()))
                     .build());
         }
     }

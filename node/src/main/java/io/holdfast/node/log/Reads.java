@@ -242,11 +242,16 @@ public final class Reads {
     }
 
     /** Converts the start position of a read to an offset. */
-    long startOffset(PartitionReplica replica, Start start, Isolation isolation) {
+    CompletableFuture<Long> startOffset(PartitionReplica replica, Start start, Isolation isolation, long deadline) {
+        return TierWaits.ask(deadline, executor, () -> offsetOf(replica, start, isolation));
+    }
+
+    /** The same, but it does not wait for the tier. */
+    static long offsetOf(PartitionReplica replica, Start start, Isolation isolation) {
         if (start.hasOffset() && start.getOffset() < 0) {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
-                    "start between offsets " + replica.log().startOffset() + " and " + replica.highWatermark()
+                    "start between offsets " + replica.log().firstOffset() + " and " + replica.highWatermark()
                             + ": offset " + Long.toUnsignedString(start.getOffset()) + " is not in the log");
         }
         return replica.log().offsetOf(start, isolation.end(replica));
@@ -263,9 +268,10 @@ public final class Reads {
         if (waitNanos <= 0) {
             countUse(context, replica, request.getConsistency());
         }
-        return fresh(replica, request.getConsistency(), deadline).thenCompose(ok -> {
-            Isolation isolation = Isolation.of(request.getUncommitted());
-            long offset = startOffset(replica, request.getStart(), isolation);
+        Isolation isolation = Isolation.of(request.getUncommitted());
+        CompletableFuture<Long> start = fresh(replica, request.getConsistency(), deadline)
+                .thenCompose(ok -> startOffset(replica, request.getStart(), isolation, deadline));
+        return start.thenCompose(offset -> {
             long until = request.hasUntilOffset() ? request.getUntilOffset() : Long.MAX_VALUE;
             if (waitNanos <= 0 || offset >= until) {
                 return slice(context, group, replica, request, offset);
@@ -343,14 +349,18 @@ public final class Reads {
     /** Reads the available records, within the limits of the request, when there is memory for them. */
     private CompletableFuture<ReadResponse> slice(
             RequestContext context, GroupId group, PartitionReplica replica, ReadRequest request, long offset) {
-        return context.withMemory(bytesMax(request), grant -> {
-            checkInUse(group, replica);
-            try (SliceMemory.Lease lease = sliceMemory.lease()) {
-                // A response with batches keeps their memory.
-                ReadMemory memory = request.getFormat() == ReadFormat.READ_FORMAT_BATCHES ? ReadMemory.FRESH : lease;
-                return CompletableFuture.completedFuture(slice(group, replica, request, offset, memory, grant));
-            }
-        });
+        return TierWaits.repeat(
+                context.deadlineNanos(),
+                executor,
+                () -> context.withMemory(bytesMax(request), grant -> {
+                    checkInUse(group, replica);
+                    try (SliceMemory.Lease lease = sliceMemory.lease()) {
+                        // A response with batches keeps their memory.
+                        ReadMemory memory =
+                                request.getFormat() == ReadFormat.READ_FORMAT_BATCHES ? ReadMemory.FRESH : lease;
+                        return CompletableFuture.completedFuture(slice(group, replica, request, offset, memory, grant));
+                    }
+                }));
     }
 
     /**
@@ -415,12 +425,8 @@ public final class Reads {
         ReadResponse.Builder response = ReadResponse.newBuilder();
         long next;
         if (request.getSubjectsCount() > 0) {
-            SubjectSelection selection = selection(group, request.getSubjectsList());
-            RecordConversion.Decoded found = RecordConversion.collect(
-                    receiver -> replica.subjects().read(selection, offset, until, receiver),
-                    group.partition(),
-                    recordsMax,
-                    bytesMax);
+            RecordConversion.Decoded found =
+                    matching(replica, selection(group, request.getSubjectsList()), offset, until, recordsMax, bytesMax);
             response.addAllRecords(found.records());
             metrics.read(
                     group.topicId(),
@@ -449,10 +455,33 @@ public final class Reads {
                 : ByteString.EMPTY;
         return response.setNextOffset(next)
                 .setHighWatermark(highWatermark)
-                .setLogStartOffset(replica.log().startOffset())
+                .setLogStartOffset(replica.log().firstOffset())
                 .setHeader(headers.header()
                         .setTerm(replica.group().term())
                         .setSessionToken(Headers.token(token, group, next)))
                 .build();
+    }
+
+    /** The index of subjects has only local records. In the tier, a read scans what one download has brought. */
+    private static RecordConversion.Decoded matching(
+            PartitionReplica replica,
+            SubjectSelection selection,
+            long offset,
+            long until,
+            int recordsMax,
+            int bytesMax) {
+        boolean isOffloaded = replica.log().isOffloaded(offset);
+        long end = isOffloaded
+                ? Math.min(
+                        until, replica.log().read(offset, until, BYTES_DEFAULT).nextOffset())
+                : until;
+        RecordConversion.Decoded found = RecordConversion.collect(
+                receiver -> replica.subjects().read(selection, offset, end, receiver),
+                replica.group().group().partition(),
+                recordsMax,
+                bytesMax);
+        return !isOffloaded && replica.log().isOffloaded(offset) // the index may have lost records during the read
+                ? matching(replica, selection, offset, until, recordsMax, bytesMax)
+                : found;
     }
 }

@@ -115,7 +115,7 @@ public final class StreamReads {
             return reads.linearizable(replica, replica.inlineBarrier(!waits), context.deadlineNanos(), Runnable::run)
                     .thenComposeAsync(
                             ok -> {
-                                long from = reads.startOffset(replica, request.getStart(), Isolation.COMMITTED);
+                                long from = Reads.offsetOf(replica, request.getStart(), Isolation.COMMITTED);
                                 // A closed replica would count all records again for each page.
                                 boolean isLong = request.getReaderId() != 0
                                         && replica.highWatermark() - from > StreamSearch.STEP_RECORDS;
@@ -178,7 +178,7 @@ public final class StreamReads {
         private long firstUnexpired(PartitionReplica replica) {
             long nowMs = replica.nowMs();
             return config.hasAgeMax() && replica.stream().dueMs() <= nowMs
-                    ? replica.log().offsetAt(nowMs - Durations.toMillis(config.getAgeMax()) + 1)
+                    ? replica.log().lowerBoundAt(nowMs - Durations.toMillis(config.getAgeMax()) + 1)
                     : 0;
         }
 
@@ -258,7 +258,7 @@ public final class StreamReads {
             return replica.log().read(from, until, SLICE_BYTES);
         } catch (Refusal e) {
             if (e.reason() == ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE) {
-                return LogSlice.empty(replica.log().startOffset());
+                return LogSlice.empty(replica.log().localStart());
             }
             throw e;
         }

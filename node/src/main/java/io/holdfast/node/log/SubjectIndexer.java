@@ -95,7 +95,7 @@ public final class SubjectIndexer implements AutoCloseable {
 
         @Override
         public long startOffset() {
-            return replica.log().startOffset();
+            return replica.log().localStart();
         }
 
         @Override

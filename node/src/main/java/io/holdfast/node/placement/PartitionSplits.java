@@ -104,10 +104,10 @@ final class PartitionSplits {
                 .setParent(parent.getPartition())
                 .setSplitVersion(topic.getSplitVersion())
                 .setEndOffset(end);
-        if (replica.log().startOffset() >= end) {
+        if (replica.log().firstOffset() >= end) {
             split.setIsOver(true);
         } else if (parent.hasRecordsEnd()) {
-            split.setIsOver(replica.log().startOffset() >= parent.getRecordsEnd());
+            split.setIsOver(replica.log().firstOffset() >= parent.getRecordsEnd());
         } else if (replica.stableOffset() >= end) {
             split.setRecordsEnd(replica.log().recordsEnd(end));
         }

@@ -189,8 +189,12 @@ public final class LocalQueues {
                                                                 .coordinator()
                                                                 .operators()
                                                                 .seek(groupId, seek(plan.getTo(), request)))))
-                                .thenApply(
-                                        from -> plan.toBuilder().setFrom(from).build()));
+                                .thenApply(from -> {
+                                    replica.queues()
+                                            .checkLocal(plan.getTo()); // the records can have moved before the seek was
+                                    // applied
+                                    return plan.toBuilder().setFrom(from).build();
+                                }));
     }
 
     private static QueueSeek seek(long offset, SeekPartitionRequest request) {
@@ -212,11 +216,12 @@ public final class LocalQueues {
         if (to.getAtCase() == Start.AtCase.AT_NOT_SET) {
             throw Refusal.invalid("set the new position");
         }
-        long offset = replica.log().offsetOf(to);
-        if (offset < replica.log().startOffset() || offset > replica.highWatermark()) {
+        long offset = replica.log().lowerBoundOf(to);
+        replica.queues().checkLocal(offset);
+        if (offset < replica.log().localStart() || offset > replica.highWatermark()) {
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE,
-                    "choose an offset between " + replica.log().startOffset() + " and " + replica.highWatermark());
+                    "choose an offset between " + replica.log().localStart() + " and " + replica.highWatermark());
         }
         return offset;
     }

@@ -145,12 +145,12 @@ public final class Retention implements AutoCloseable {
     public static boolean exceedsSizeLimit(MetadataImage image, TopicRow topic, PartitionReplica replica) {
         return !image.supports(FeatureLevel.FIFTH)
                 && beyondSize(topic.getConfig(), replica)
-                        > Math.max(replica.log().startOffset(), dueByAge(image, topic, replica));
+                        > Math.max(replica.log().firstOffset(), dueByAge(image, topic, replica));
     }
 
     private static long dueByAge(MetadataImage image, TopicRow topic, PartitionReplica replica) {
         return topic.getConfig().hasRetainFor()
-                ? replica.log().offsetAt(WallClock.millis() - Projects.retainMs(image, topic))
+                ? replica.log().lowerBoundAt(WallClock.millis() - Projects.retainMs(image, topic))
                 : 0;
     }
 
@@ -180,7 +180,7 @@ public final class Retention implements AutoCloseable {
 
     private static long keptSettledFrom(TopicConfig config, PartitionReplica replica) {
         return config.hasKeepSettledFor()
-                ? replica.log().offsetAt(WallClock.millis() - Durations.toMillis(config.getKeepSettledFor()))
+                ? replica.log().lowerBoundAt(WallClock.millis() - Durations.toMillis(config.getKeepSettledFor()))
                 : Long.MAX_VALUE;
     }
 
@@ -192,11 +192,11 @@ public final class Retention implements AutoCloseable {
 
     /** Aborted records alone fill no partition: consumer groups move past them only with a later record. */
     private static boolean isFull(TopicConfig config, PartitionReplica replica) {
-        long from = Math.max(replica.log().startOffset(), countedFrom(config, replica));
+        long from = Math.max(replica.log().firstOffset(), countedFrom(config, replica));
         return config.getRetainBytes() > 0
-                && replica.compaction().bytesFrom(from) >= config.getRetainBytes()
+                && replica.log().bytesFrom(from) >= config.getRetainBytes()
                 && replica.log().recordsEnd(replica.highWatermark())
-                        > replica.log().startOffset();
+                        > replica.log().firstOffset();
     }
 
     /** Asks for the positions of the consumer groups, and trims. */
@@ -225,7 +225,7 @@ public final class Retention implements AutoCloseable {
     private static long unread(PartitionReplica replica, List<ConsumerGroupPositions> groups) {
         return groups.stream()
                 .filter(group -> group.getTopicId() == replica.group().group().topicId())
-                .map(group -> Positions.needed(group, replica.group().group().partition(), replica.log()::offsetOf))
+                .map(group -> Positions.needed(group, replica.group().group().partition(), replica.log()::lowerBoundOf))
                 .flatMapToLong(OptionalLong::stream)
                 .min()
                 .orElse(RecordHolders.NONE);
@@ -267,7 +267,7 @@ public final class Retention implements AutoCloseable {
             long limit) {
         /** Whether their positions can change the result. To get them takes a request to each shard. */
         boolean dependsOnConsumerGroups() {
-            return limit != Long.MAX_VALUE && limit > replica.log().startOffset();
+            return limit != Long.MAX_VALUE && limit > replica.log().firstOffset();
         }
 
         Map<Cause, Long> due(long unread) {

@@ -11,6 +11,7 @@ import io.holdfast.node.metadata.NodeIdentity;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
+import io.holdfast.node.tier.TierStores;
 import io.holdfast.storage.journal.JournalHealth;
 import io.holdfast.storage.state.StateTables;
 import io.holdfast.v1.DamagedReplica;
@@ -34,17 +35,25 @@ public final class ScrubServices implements AutoCloseable {
     private static final Duration EVENT_INTERVAL = Duration.ofSeconds(5);
 
     private final NodeContext node;
+    private final ObjectScrub objects;
     private final Scrubber scrubber;
     private final Future<?> reporting;
 
-    public ScrubServices(NodeContext node, NodeIdentity identity, StateTables tables, Supplier<JournalHealth> journal)
+    public ScrubServices(
+            NodeContext node,
+            NodeIdentity identity,
+            StateTables tables,
+            Supplier<JournalHealth> journal,
+            TierStores tier)
             throws IOException {
         this.node = node;
+        objects = new ObjectScrub(node.state(), tier::current);
         scrubber = new Scrubber(
                 node.state(),
                 identity,
                 tables,
                 journal,
+                objects,
                 node.config().scrubInterval(),
                 node.config().scrubBytesPerSecond());
         MetricRegistry registry = node.metrics().registry();
@@ -95,7 +104,7 @@ public final class ScrubServices implements AutoCloseable {
                         context,
                         request.getNodeId(),
                         () -> {
-                            scrubber.start();
+                            scrubber.start(request.getReadObjects());
                             return CompletableFuture.completedFuture(StartScrubResponse.newBuilder()
                                     .setHeader(node.headers().header())
                                     .setStatus(status())
@@ -118,7 +127,8 @@ public final class ScrubServices implements AutoCloseable {
             result.addDamaged(
                     damaged(GroupId.METADATA, file.reason()).toBuilder().setRepaired(file.isRepaired()));
         }
-        return result.build();
+        objects.findings().forEach(finding -> result.addDamagedObjects(damaged(finding.partition(), finding.reason())));
+        return result.setObjectsChecked(objects.checked()).build();
     }
 
     private DamagedReplica damaged(GroupId group, String reason) {

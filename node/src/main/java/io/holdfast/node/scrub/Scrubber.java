@@ -36,11 +36,13 @@ public final class Scrubber implements Closeable {
     private final NodeIdentity identity;
     private final StateTables tables;
     private final Supplier<JournalHealth> journal;
+    private final ObjectScrub objects;
     private final Duration interval;
     private final long bytesPerSecond;
     private final Object lock = new Object();
     // Guarded by {@code lock}.
     private boolean asked;
+    private boolean readsObjects;
     private boolean closed;
     private Status status = new Status(false, 0, 0, 0, Map.of(), List.of());
 
@@ -64,11 +66,12 @@ public final class Scrubber implements Closeable {
      * @param interval time between the end of a round and the next one; zero to run only on request
      * @param bytesPerSecond speed of a regular round
      */
-    public Scrubber(
+    Scrubber(
             ClusterState state,
             NodeIdentity identity,
             StateTables tables,
             Supplier<JournalHealth> journal,
+            ObjectScrub objects,
             Duration interval,
             long bytesPerSecond)
             throws IOException {
@@ -76,6 +79,7 @@ public final class Scrubber implements Closeable {
         this.identity = identity;
         this.tables = tables;
         this.journal = journal;
+        this.objects = objects;
         this.interval = interval;
         this.bytesPerSecond = bytesPerSecond;
         this.status = new Status(false, 0, 0, identity.scrubbedMs(), Map.of(), List.of());
@@ -90,9 +94,14 @@ public final class Scrubber implements Closeable {
         }
     }
 
-    /** Starts a round, or speeds up the current one. */
-    public void start() {
+    /**
+     * Starts a round, or speeds up the current one.
+     *
+     * @param withObjects whether to read all bytes of the objects in the tier
+     */
+    public void start(boolean withObjects) {
         synchronized (lock) {
+            readsObjects |= withObjects;
             asked = true;
             if (!status.running) {
                 status = new Status(true, 0, 0, status.finishedMs, Map.of(), List.of());
@@ -154,7 +163,16 @@ public final class Scrubber implements Closeable {
             LOG.debug("{}: {} bytes have correct checksums", one.getKey(), checked - before);
         }
         verifyTables(damaged);
+        objects.run(takeReadsObjects(), this::pace);
         finish(checked, damaged);
+    }
+
+    private boolean takeReadsObjects() {
+        synchronized (lock) {
+            boolean reads = readsObjects;
+            readsObjects = false;
+            return reads;
+        }
     }
 
     /** Comes first, because damage there would cost the node its identity at the next start. Returns the size of the journal. */
@@ -222,8 +240,8 @@ public final class Scrubber implements Closeable {
         }
         LOG.info("verified {} bytes; {} replicas are damaged", checked, damaged.size());
         synchronized (lock) {
-            asked = false;
-            status = new Status(false, checked, checked, now, Map.copyOf(damaged), status.journal);
+            asked = readsObjects; // that request came too late for this round
+            status = new Status(asked, checked, checked, now, Map.copyOf(damaged), status.journal);
         }
     }
 

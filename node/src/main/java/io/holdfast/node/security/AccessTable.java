@@ -51,6 +51,7 @@ import io.holdfast.v1.SettleRequest;
 import io.holdfast.v1.SnapshotServiceGrpc;
 import io.holdfast.v1.StreamServiceGrpc;
 import io.holdfast.v1.SubjectServiceGrpc;
+import io.holdfast.v1.TierServiceGrpc;
 import io.holdfast.v1.TopicDefinition;
 import io.holdfast.v1.TopicEntry;
 import io.holdfast.v1.TopicServiceGrpc;
@@ -355,6 +356,10 @@ final class AccessTable {
         put(RecoveryServiceGrpc.getFinishRecoveryMethod(), cluster(ACTION_OPERATE));
         put(ScrubServiceGrpc.getGetScrubStatusMethod(), cluster(ACTION_DESCRIBE));
         put(ScrubServiceGrpc.getStartScrubMethod(), cluster(ACTION_OPERATE));
+        put(TierServiceGrpc.getGetTierMethod(), cluster(ACTION_DESCRIBE));
+        // The store gets the records of all topics.
+        put(TierServiceGrpc.getSetTierMethod(), cluster(ACTION_ALTER));
+        put(TierServiceGrpc.getAdoptTierMethod(), cluster(ACTION_OPERATE));
         put(MetricServiceGrpc.getGetMetricHistoryMethod(), cluster(ACTION_DESCRIBE));
         put(MetricServiceGrpc.getGetBacklogHistoryMethod(), one -> seeing(one.getTopic(), one.getGroup()));
         put(MetricServiceGrpc.getListBacklogsMethod(), showsOnlyWhatTheCallerMaySee());

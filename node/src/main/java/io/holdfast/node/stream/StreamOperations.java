@@ -167,7 +167,7 @@ final class StreamOperations {
                                                     replica.stream(),
                                                     Math.max(
                                                             request.getFromOffset(),
-                                                            replica.log().startOffset()),
+                                                            replica.log().localStart()),
                                                     replica.highWatermark());
                                             page.getGapsBuilder()
                                                     .setTopicId(group.topicId())

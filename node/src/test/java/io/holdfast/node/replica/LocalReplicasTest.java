@@ -21,6 +21,7 @@ import io.holdfast.consensus.raft.GroupListener;
 import io.holdfast.consensus.ratis.host.RaftSettings;
 import io.holdfast.consensus.ratis.host.RatisHost;
 import io.holdfast.consensus.schedule.ScheduleResources;
+import io.holdfast.consensus.tier.ObjectCache;
 import io.holdfast.internal.v1.HibernationRow;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.PartitionEngine;
@@ -98,6 +99,12 @@ class LocalReplicasTest {
                         new ConsumerGroupResources(
                                 null, timer, 100, MemoryBudget.ofThisHeap().state()),
                         new ScheduleResources(timer, System::currentTimeMillis, late -> {}),
+                        new ObjectCache(
+                                () -> {
+                                    throw new IOException("no tier");
+                                },
+                                MemoryShare.of(1),
+                                timer),
                         topicId -> null),
                 new PartitionSettings(1 << 20, 1 << 20, 1 << 20, MemoryShare.of(1 << 20)));
         replicas = new LocalReplicas(

@@ -24,6 +24,7 @@ import io.holdfast.consensus.ratis.host.RaftSettings;
 import io.holdfast.consensus.ratis.host.RatisHost;
 import io.holdfast.consensus.ratis.journal.RatisJournal;
 import io.holdfast.consensus.schedule.ScheduleResources;
+import io.holdfast.consensus.tier.ObjectCache;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.node.consumer.ImageTopics;
@@ -135,6 +136,12 @@ public final class MovingNode implements Closeable {
                                 100,
                                 MemoryBudget.ofThisHeap().state()),
                         new ScheduleResources(timer, System::currentTimeMillis, late -> {}),
+                        new ObjectCache(
+                                () -> {
+                                    throw new IOException("no tier");
+                                },
+                                MemoryShare.of(1),
+                                timer),
                         topicId -> state.image().topicIncludingDeleted(topicId)),
                 new PartitionHost.PartitionSettings(1 << 20, 1 << 20, 1 << 20, MemoryShare.of(1 << 20)));
     }

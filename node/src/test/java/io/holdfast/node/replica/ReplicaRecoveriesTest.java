@@ -292,7 +292,7 @@ class ReplicaRecoveriesTest {
     private void assertOffsetsAfterAnAppend(Long... expected) throws InterruptedException {
         append(10);
         List<Long> offsets = new ArrayList<>();
-        for (long next = replica().log().startOffset(); next < replica().highWatermark(); ) {
+        for (long next = replica().log().firstOffset(); next < replica().highWatermark(); ) {
             LogSlice slice = replica().log().read(next, replica().highWatermark(), 1 << 20);
             slice.batches().forEach(batch -> offsets.add(batch.baseOffset()));
             next = slice.nextOffset();

@@ -67,7 +67,7 @@ class RetentionTest {
         positions.complete(List.of());
         trims.whenDone(partition).get();
 
-        assertThat(node.state.replica(partition).log().startOffset())
+        assertThat(node.state.replica(partition).log().firstOffset())
                 .as("only the size limit applies")
                 .isEqualTo(1);
     }

@@ -113,7 +113,7 @@ final class GatewayReads {
         PartitionReplica replica = read.replica;
         // Only the API's call applies the user's limits. Records before the start are deleted, even if they were read
         // ahead.
-        if (!read.context.isCounted() || read.offset < replica.log().startOffset()) {
+        if (!read.context.isCounted() || read.offset < replica.log().localStart()) {
             return call(read, memory);
         }
         GroupId group = replica.group().group();

@@ -33,6 +33,11 @@ public final class GatewaySettings {
         return TopicPlan.defaultReplicas(node.state().image(), node.metadata().voters());
     }
 
+    /** Whether topics can have local limits. */
+    public boolean hasTier() {
+        return node.state().image().tier().hasStore();
+    }
+
     /** The number of nodes. */
     public int replicasMax() {
         return node.state().image().nodes().size();

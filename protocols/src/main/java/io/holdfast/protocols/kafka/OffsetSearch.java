@@ -10,6 +10,7 @@ import io.holdfast.v1.Start;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -93,7 +94,14 @@ public final class OffsetSearch {
                     result.complete(found);
                 }
             } catch (RuntimeException e) {
-                result.completeExceptionally(e);
+                CompletableFuture<Void> download = Refusal.awaited(e);
+                if (download == null) {
+                    result.completeExceptionally(e);
+                } else {
+                    download.completeOnTimeout(
+                                    null, limited.callerDeadlineNanos() - System.nanoTime(), TimeUnit.NANOSECONDS)
+                            .thenRun(() -> proceed(search, limited, result));
+                }
             }
         });
     }

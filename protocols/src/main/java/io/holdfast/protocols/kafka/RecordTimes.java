@@ -6,6 +6,7 @@ import io.holdfast.consensus.timestamp.TimestampSpan;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.storage.log.LogSlice;
 import java.util.Comparator;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,7 @@ final class RecordTimes {
     /** Reads the log at most once. Returns the result, or null if the search needs another step. */
     @Nullable
     TimedOffset step() {
-        long start = log.startOffset();
+        long start = log.firstOffset();
         listedUntil = Math.max(listedUntil, start);
         TimestampSpan span = candidates.peek();
         boolean hasCandidate = span != null && isBetter(span.from(), span.maxMs());
@@ -66,7 +67,7 @@ final class RecordTimes {
         if (isBetter(listedUntil, Long.MAX_VALUE) && (!hasCandidate || order.equals(NEWEST))) {
             listSpans();
         } else if (hasCandidate) {
-            examine(candidates.remove().startingAt(start));
+            examineBest(start);
         } else {
             return best;
         }
@@ -86,8 +87,17 @@ final class RecordTimes {
         }
     }
 
-    private void examine(TimestampSpan span) {
+    /** The candidate stays if a read is refused, so that the step can be repeated. */
+    private void examineBest(long start) {
+        TimestampSpan span = candidates.element().startingAt(start);
+        List<TimestampSpan> parts = index.split(span);
+        if (!parts.equals(List.of(span))) {
+            candidates.remove();
+            parts.forEach(this::offer);
+            return;
+        }
         LogSlice slice = log.read(span.from(), Math.min(span.until(), end), READ_BYTES);
+        candidates.remove();
         for (LogSlice.Part part : slice.parts()) {
             RecordBatch batch = new RecordBatch(part.bytes());
             long base = batch.baseOffset();

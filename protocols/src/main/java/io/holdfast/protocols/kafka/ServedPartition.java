@@ -6,6 +6,7 @@ import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.log.Isolation;
 import io.holdfast.node.request.RequestContext;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** A partition that this node serves, for one Kafka request of a caller who may read it. Any thread. */
 public final class ServedPartition {
@@ -35,7 +36,17 @@ public final class ServedPartition {
 
     /** The first offset that is not deleted. */
     public long startOffset() {
-        return replica.log().startOffset();
+        return replica.log().firstOffset();
+    }
+
+    /** Whether the record is in the tier. */
+    public boolean isOffloaded(long offset) {
+        return replica.log().isOffloaded(offset);
+    }
+
+    /** Starts to download the records at this offset from the tier. Null if a read would not wait for that. The future never fails. */
+    public @Nullable CompletableFuture<Void> download(long offset) {
+        return replica.log().download(offset);
     }
 
     /** The offset after the last record, including those of open transactions. */

@@ -40,6 +40,7 @@ class RecordTimesTest {
             }
             ReplicaTimestamps index = new ReplicaTimestamps(
                     log,
+                    null,
                     offset -> stored.stream()
                             .filter(span -> span.until() > offset)
                             .toList());
@@ -62,7 +63,7 @@ class RecordTimesTest {
     @Test
     void shouldContinueWhereAnAbandonedSearchHasStopped() {
         Log log = new Log(LongStream.range(0, 100).toArray());
-        ReplicaTimestamps index = new ReplicaTimestamps(log, offset -> List.of());
+        ReplicaTimestamps index = new ReplicaTimestamps(log, null, offset -> List.of());
         RecordTimes abandoned = RecordTimes.firstFrom(log, index, 100, 99);
         while (log.reads < 90) {
             assertThat(abandoned.step()).isNull();
@@ -116,7 +117,7 @@ class RecordTimesTest {
         }
 
         @Override
-        public long startOffset() {
+        public long localStart() {
             return start;
         }
 
@@ -126,7 +127,7 @@ class RecordTimesTest {
         }
 
         @Override
-        public long offsetAt(long timeMs) {
+        public long lowerBoundAt(long timeMs) {
             return 0;
         }
     }

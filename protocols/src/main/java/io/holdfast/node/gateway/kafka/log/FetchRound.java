@@ -25,16 +25,28 @@ import org.jspecify.annotations.Nullable;
 final class FetchRound {
     private static final int RESPONSE_BYTES_MAX = 8 << 20;
 
+    /** Their downloads fill a response. More would leave the memory before the client asks for them. */
+    private static final int OFFLOADED_PARTS_MAX = 16;
+
     private final FetchRequestData request;
     private final boolean uncommitted;
     private final LogEnd end;
     private final FetchedRecords response;
     private final List<Part> parts = new ArrayList<>();
+    private int offloadedParts;
     private int bytesLeft;
     private boolean hasSomething;
 
-    /** A partition that the client may read here. */
-    private record Part(ServedPartition partition, FetchPartition asked, PartitionData answer) {}
+    /**
+     * A partition that the client may read here.
+     *
+     * @param download null unless this round must leave the partition out, because its records are not back from the tier
+     */
+    private record Part(
+            ServedPartition partition,
+            FetchPartition asked,
+            PartitionData answer,
+            @Nullable CompletableFuture<Void> download) {}
 
     FetchRound(FetchRequestData request, LogEnd end, ResponseMemory memory) {
         this.request = request;
@@ -101,11 +113,19 @@ final class FetchRound {
                 addOffsets(partition, answer.setPreferredReadReplica(partition.preferredNode(asked.fetchOffset())));
                 hasSomething = true;
             } else {
-                parts.add(new Part(partition, asked, answer));
+                parts.add(new Part(partition, asked, answer, download(partition, asked.fetchOffset())));
             }
         } catch (RuntimeException e) {
             refuse(answer, KafkaErrors.ofRead(e));
         }
+    }
+
+    /** All downloads begin at once, and the response has the partitions that are ready. */
+    private @Nullable CompletableFuture<Void> download(ServedPartition partition, long offset) {
+        if (!partition.isOffloaded(offset)) {
+            return null;
+        }
+        return ++offloadedParts > OFFLOADED_PARTS_MAX ? new CompletableFuture<>() : partition.download(offset);
     }
 
     private void refuse(PartitionData answer, short error) {
@@ -119,7 +139,7 @@ final class FetchRound {
                 i < parts.size() && bytesLeft > 0 && response.memory().hasGrant();
                 i++) {
             Part part = parts.get(i);
-            if (part.asked.fetchOffset() != part.partition.end(uncommitted)) {
+            if (part.download == null && part.asked.fetchOffset() != part.partition.end(uncommitted)) {
                 CompletableFuture<Void> read = read(part);
                 if (!read.isDone()) {
                     int next = i + 1;
@@ -171,7 +191,11 @@ final class FetchRound {
     Runnable whenReadable(Runnable wake) {
         List<Runnable> waits = new ArrayList<>(parts.size());
         for (Part part : parts) {
-            waits.add(part.partition.whenReadable(part.asked.fetchOffset(), uncommitted, wake));
+            if (part.download == null) {
+                waits.add(part.partition.whenReadable(part.asked.fetchOffset(), uncommitted, wake));
+            } else {
+                part.download.thenRun(wake);
+            }
         }
         return () -> waits.forEach(Runnable::run);
     }

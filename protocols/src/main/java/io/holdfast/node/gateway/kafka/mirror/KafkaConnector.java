@@ -14,13 +14,13 @@ public final class KafkaConnector implements ForeignConnector {
     private static final Pattern MISSING_CLASS = Pattern.compile("Class \\S+ could not be found|No LoginModule found");
 
     @Override
-    public ForeignCluster connect(Map<String, String> properties, Compression compression) {
+    public ForeignCluster connect(Map<String, String> properties, Compression compression, boolean targetHasTier) {
         Map<String, Object> settings = new HashMap<>(
                 Map.of("client.id", "holdfast-mirror", "request.timeout.ms", "15000", "enable.metrics.push", "false"));
         settings.putAll(properties);
         settings.putIfAbsent("default.api.timeout.ms", settings.get("request.timeout.ms"));
         try {
-            return new KafkaSource(settings, compression);
+            return new KafkaSource(settings, compression, targetHasTier);
         } catch (KafkaException e) {
             throw new IllegalArgumentException(
                     (lacksClass(e)

@@ -52,8 +52,10 @@ final class KafkaSource implements ForeignCluster {
 
     private final Admin admin;
     private final KafkaFetcher fetcher;
+    private final boolean targetHasTier;
 
-    KafkaSource(Map<String, Object> settings, Compression compression) {
+    KafkaSource(Map<String, Object> settings, Compression compression, boolean targetHasTier) {
+        this.targetHasTier = targetHasTier;
         admin = Admin.create(settings);
         fetcher = new KafkaFetcher(settings, compression);
     }
@@ -118,7 +120,7 @@ final class KafkaSource implements ForeignCluster {
         Map<TopicPartition, Ends> ends = ends(found.keySet());
         found.forEach((topic, config) -> {
             MirroredSettings settings =
-                    MirroredSettings.of(config, topic.partitions().size());
+                    MirroredSettings.of(config, topic.partitions().size(), targetHasTier);
             logs.add(new Log(
                     topic.name(),
                     "",

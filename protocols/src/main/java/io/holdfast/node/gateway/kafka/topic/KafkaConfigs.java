@@ -321,7 +321,7 @@ public final class KafkaConfigs {
                 KafkaTopicSettings.shown(before, gateway.settings().messageBytesMax(before));
         Map<String, @Nullable String> changes = new LinkedHashMap<>();
         resource.configs().forEach(one -> changes.put(one.name(), newValue(one, shown)));
-        return KafkaTopicSettings.changed(before, changes);
+        return KafkaTopicSettings.changed(before, changes, gateway.settings().hasTier());
     }
 
     /** Null for the default. */

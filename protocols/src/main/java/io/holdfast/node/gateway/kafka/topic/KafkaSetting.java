@@ -29,6 +29,10 @@ record KafkaSetting(String name, ConfigType type, String byDefault, String expec
     static final String BEFORE_MS = "message.timestamp.before.max.ms";
     static final String AFTER_MS = "message.timestamp.after.max.ms";
     static final String DIFFERENCE_MS = "message.timestamp.difference.max.ms";
+    static final String REMOTE = "remote.storage.enable";
+    static final String REMOTE_PAUSED = "remote.log.copy.disable";
+    static final String LOCAL_MS = "local.retention.ms";
+    static final String LOCAL_BYTES = "local.retention.bytes";
     static final String SEGMENT_BYTES = "segment.bytes";
     static final String COMPRESSION = "compression.type";
     static final String IN_SYNC_REPLICAS = "min.insync.replicas";
@@ -53,6 +57,10 @@ record KafkaSetting(String name, ConfigType type, String byDefault, String expec
             choice(TIMESTAMP_TYPE, "CreateTime", APPEND_TIME),
             longFrom(BEFORE_MS, NO_LIMIT, 0),
             longFrom(AFTER_MS, NO_LIMIT, 0),
+            flag(REMOTE),
+            flag(REMOTE_PAUSED),
+            longFrom(LOCAL_MS, -2, -2),
+            longFrom(LOCAL_BYTES, -2, -2),
             // The others are about how Kafka's brokers store and copy records, and have no effect here.
             whole(IN_SYNC_REPLICAS, ConfigType.INT, "", 1, Integer.MAX_VALUE),
             choice(COMPRESSION, "producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"),
@@ -71,16 +79,12 @@ record KafkaSetting(String name, ConfigType type, String byDefault, String expec
             replicas("follower.replication.throttled.replicas"),
             intFrom("index.interval.bytes", 4096, 0),
             replicas("leader.replication.throttled.replicas"),
-            longFrom("local.retention.bytes", -2, -2),
-            longFrom("local.retention.ms", -2, -2),
             whole("max.decompressed.message.bytes", ConfigType.INT, "2147483639", 1, 2_147_483_639),
             new KafkaSetting("min.cleanable.dirty.ratio", ConfigType.DOUBLE, "0.5", "0 to 1", KafkaSetting::isRatio),
             flag("preallocate"),
             longFrom("remote.copy.lag.bytes", -1, -1),
             longFrom("remote.copy.lag.ms", 0, -1),
-            flag("remote.log.copy.disable"),
             flag("remote.log.delete.on.disable"),
-            flag("remote.storage.enable"),
             intFrom(SEGMENT_BYTES, 1 << 30, 14), // the limit of Kafka 3
             intFrom("segment.index.bytes", 10 << 20, 4),
             longFrom("segment.jitter.ms", 0, 0),

@@ -23,6 +23,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.protocols.kafka.GatewaySettings;
 import io.holdfast.v1.Compaction;
 import io.holdfast.v1.TopicConfig;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,9 +85,10 @@ final class KafkaTopicSettings {
      * Changes settings of a topic. A new topic starts with the default configuration.
      *
      * @param changes new values by name; null for the default
+     * @param hasTier whether the cluster of the topic has one
      * @throws Refusal if Kafka has no such setting, or it cannot have the value
      */
-    static TopicConfig changed(TopicConfig before, Map<String, @Nullable String> changes) {
+    static TopicConfig changed(TopicConfig before, Map<String, @Nullable String> changes, boolean hasTier) {
         Map<String, @Nullable String> all = new HashMap<>(changes);
         if (changes.containsKey(DIFFERENCE_MS)) { // stands for both bounds
             all.putIfAbsent(BEFORE_MS, changes.get(DIFFERENCE_MS));
@@ -101,6 +103,9 @@ final class KafkaTopicSettings {
             }
         });
         TopicConfig after = withFields(before, settings);
+        if (hasTier && !Collections.disjoint(changes.keySet(), KafkaTierSettings.NAMES)) {
+            after = KafkaTierSettings.withFields(after, settings);
+        }
         settings.entrySet().removeAll(ofFields(after).entrySet());
         settings.putAll(Maps.filterKeys(before.getKafkaSettingsMap(), name -> name.startsWith(OWN_PREFIX)));
         return after.toBuilder()
@@ -133,6 +138,7 @@ final class KafkaTopicSettings {
         }
         put(settings, BEFORE_MS, config.hasTimestampBeforeMax(), config.getTimestampBeforeMax());
         put(settings, AFTER_MS, config.hasTimestampAfterMax(), config.getTimestampAfterMax());
+        KafkaTierSettings.addOfFields(config, settings);
         return settings;
     }
 
@@ -167,7 +173,9 @@ final class KafkaTopicSettings {
         config.setStampAppendTime(APPEND_TIME.equals(settings.get(TIMESTAMP_TYPE)));
         limit(settings, BEFORE_MS, MILLIS_MAX).map(Durations::fromMillis).ifPresent(config::setTimestampBeforeMax);
         limit(settings, AFTER_MS, MILLIS_MAX).map(Durations::fromMillis).ifPresent(config::setTimestampAfterMax);
-        return config.build();
+        return KafkaTierSettings.hasLocalLimit(before)
+                ? KafkaTierSettings.withFields(config.build(), settings)
+                : config.build();
     }
 
     private static Compaction compaction(Map<String, String> settings) {
@@ -182,7 +190,7 @@ final class KafkaTopicSettings {
     }
 
     /** Empty if the setting is no limit: not set, negative, or above the largest one. */
-    private static Optional<Long> limit(Map<String, String> settings, String name, long max) {
+    static Optional<Long> limit(Map<String, String> settings, String name, long max) {
         return number(settings, name).filter(limit -> limit >= 0 && limit <= max);
     }
 

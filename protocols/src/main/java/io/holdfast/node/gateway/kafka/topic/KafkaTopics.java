@@ -154,7 +154,12 @@ public final class KafkaTopics {
         for (CreatableTopicConfig one : topic.configs()) {
             settings.put(one.name(), one.value());
         }
-        TopicConfig.Builder config = KafkaTopicSettings.changed(TopicConfig.getDefaultInstance(), settings).toBuilder();
+        TopicConfig.Builder config =
+                KafkaTopicSettings.changed(
+                        TopicConfig.getDefaultInstance(),
+                        settings,
+                        gateway.settings().hasTier())
+                        .toBuilder();
         if (!topic.assignments().isEmpty()) { // the cluster places replicas itself, so only their number counts
             CreatableReplicaAssignment first = topic.assignments().iterator().next();
             return config.setPartitions(topic.assignments().size())

@@ -33,12 +33,15 @@ public record MirroredSettings(TopicConfig config, List<String> notes) {
             KafkaSetting.BEFORE_MS,
             KafkaSetting.AFTER_MS);
 
-    public static MirroredSettings of(Config described, int partitions) {
+    /** @param hasTier whether the cluster of the mirror has one */
+    public static MirroredSettings of(Config described, int partitions, boolean hasTier) {
+        boolean isTiered = hasTier && Boolean.parseBoolean(valueOrDefault(described, KafkaSetting.REMOTE));
         Map<String, @Nullable String> settings = new TreeMap<>();
         List<String> notes = new ArrayList<>();
         for (ConfigEntry entry : described.entries()) {
             if (entry.value() == null
                     || !(INHERITED.contains(entry.name())
+                            || (isTiered && KafkaTierSettings.NAMES.contains(entry.name()))
                             || entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)) {
                 continue;
             }
@@ -65,7 +68,7 @@ public record MirroredSettings(TopicConfig config, List<String> notes) {
                 .setPartitions(partitions)
                 .setPartitioner(Partitioner.PARTITIONER_KAFKA)
                 .build();
-        return new MirroredSettings(KafkaTopicSettings.changed(plain, settings), notes);
+        return new MirroredSettings(KafkaTopicSettings.changed(plain, settings, isTiered), notes);
     }
 
     /** Kafka keeps at least its limit, and up to a segment more. Here a partition keeps at most its limit. */

@@ -68,7 +68,7 @@ final class OverdueRecords {
 
     private long findFirstAwaited(PartitionReaders readers, long untilOffset) throws IOException {
         long at = Math.max(
-                readers.lowestOffset(), Math.max(firstAwaited, replica.log().startOffset()));
+                readers.lowestOffset(), Math.max(firstAwaited, replica.log().localStart()));
         List<Long> awaited = new ArrayList<>();
         while (at < untilOffset && awaited.isEmpty()) {
             at = read(at, untilOffset, (record, offset) -> {
@@ -84,8 +84,7 @@ final class OverdueRecords {
 
     private boolean isPassDue(TopicRow topic, PartitionReaders readers, long untilOffset) {
         long from = Math.min(untilOffset, Math.max(passedOffset, firstAwaited));
-        long newBytes =
-                replica.compaction().bytesFrom(from) - replica.compaction().bytesFrom(untilOffset);
+        long newBytes = replica.log().bytesFrom(from) - replica.log().bytesFrom(untilOffset);
         long retainBytes = topic.getConfig().getRetainBytes();
         return firstAwaited == untilOffset
                 || untilOffset < passedOffset

@@ -77,7 +77,7 @@ public final class SessionRetention implements SessionNeeds, AutoCloseable {
             return NONE;
         }
         GroupId partition = replica.group().group();
-        OverdueRecords overdue = dueOffset <= Math.max(replica.log().startOffset(), yieldedOffset)
+        OverdueRecords overdue = dueOffset <= Math.max(replica.log().localStart(), yieldedOffset)
                 ? partitions.get(partition)
                 : partitions.computeIfAbsent(
                         partition,
@@ -125,7 +125,7 @@ public final class SessionRetention implements SessionNeeds, AutoCloseable {
                     || topic.getConfig().equals(TopicConfig.getDefaultInstance())
                     || node.state().replica(partition) != replica
                     || !node.state().leads(replica)
-                    || overdue.dueOffset <= replica.log().startOffset()) {
+                    || overdue.dueOffset <= replica.log().localStart()) {
                 partitions.remove(partition);
                 overdue.close();
             } else {

@@ -21,7 +21,7 @@ class KafkaTopicSettingsTest {
     private static TopicConfig changed(TopicConfig before, String name, String value) {
         Map<String, String> change = new HashMap<>();
         change.put(name, value);
-        return KafkaTopicSettings.changed(before, change);
+        return KafkaTopicSettings.changed(before, change, false);
     }
 
     @Test
@@ -40,7 +40,8 @@ class KafkaTopicSettingsTest {
     void shouldSuspendLimitsWhileATopicIsOnlyCompacted() {
         TopicConfig compacted = KafkaTopicSettings.changed(
                 PLAIN.toBuilder().setRetainBytes(5).build(),
-                Map.of("cleanup.policy", "compact", "retention.ms", "1000"));
+                Map.of("cleanup.policy", "compact", "retention.ms", "1000"),
+                false);
         assertThat(compacted.hasCompaction()).isTrue();
         assertThat(compacted.hasRetainFor()).isFalse();
         assertThat(compacted.getRetainBytes()).isZero();
@@ -61,7 +62,7 @@ class KafkaTopicSettingsTest {
     @Test
     void shouldShowWhatHoldsAfterAnotherProtocolHasChangedATopic() {
         TopicConfig compacted =
-                KafkaTopicSettings.changed(PLAIN, Map.of("cleanup.policy", "compact", "retention.ms", "1000"));
+                KafkaTopicSettings.changed(PLAIN, Map.of("cleanup.policy", "compact", "retention.ms", "1000"), false);
         TopicConfig plain = compacted.toBuilder()
                 .clearCompaction()
                 .putKafkaSettings("flush.ms", "soon")

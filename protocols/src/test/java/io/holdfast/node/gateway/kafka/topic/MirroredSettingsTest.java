@@ -97,10 +97,32 @@ class MirroredSettingsTest {
     }
 
     private static MirroredSettings of(Map<String, String> settings) {
+        return of(settings, false);
+    }
+
+    private static MirroredSettings of(Map<String, String> settings, boolean hasTier) {
         return MirroredSettings.of(
                 new Config(settings.entrySet().stream()
                         .map(one -> new ConfigEntry(one.getKey(), one.getValue()))
                         .toList()),
-                1);
+                1,
+                hasTier);
+    }
+
+    @Test
+    void shouldGiveLocalLimitsOnlyToAMirrorInAClusterWithATier() {
+        Map<String, String> tiered = Map.of(
+                "cleanup.policy",
+                "delete",
+                "remote.storage.enable",
+                "true",
+                "local.retention.bytes",
+                "1000",
+                "local.retention.ms",
+                "-2");
+
+        assertThat(of(tiered, false).config().hasRetainLocalBytes()).isFalse();
+        assertThat(of(tiered, true).config().getRetainLocalBytes()).isEqualTo(1000);
+        assertThat(of(tiered, true).config().hasRetainLocalFor()).isFalse();
     }
 }

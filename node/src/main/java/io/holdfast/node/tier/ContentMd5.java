@@ -1,4 +1,4 @@
-package io.holdfast.cli.backup;
+package io.holdfast.node.tier;
 
 import java.io.IOException;
 import java.io.InputStream;

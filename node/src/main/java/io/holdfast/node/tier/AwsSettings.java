@@ -1,4 +1,4 @@
-package io.holdfast.cli.backup;
+package io.holdfast.node.tier;
 
 import java.net.URI;
 import java.util.Optional;
@@ -9,7 +9,7 @@ import software.amazon.awssdk.profiles.ProfileProperty;
 import software.amazon.awssdk.regions.Region;
 
 /** Finds settings as AWS tools do: in the environment, then in the profile. */
-final class AwsSettings {
+public final class AwsSettings {
     private static final String SERVICES = "services";
 
     private AwsSettings() {}
@@ -24,7 +24,7 @@ final class AwsSettings {
     }
 
     /** Of a compatible server; empty for AWS. */
-    static Optional<URI> endpoint() {
+    public static Optional<URI> endpoint() {
         boolean isIgnored = variable("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")
                 .or(() -> property(ProfileProperty.IGNORE_CONFIGURED_ENDPOINT_URLS))
                 .map(Boolean::parseBoolean)
@@ -42,7 +42,7 @@ final class AwsSettings {
     /** @param refusal of the SDK, which lists each place where it has looked */
     static String adviceOnCredentials(String refusal) {
         if (refusal.contains("service module must be on the class path")) {
-            return "profile " + profile() + " needs aws sso login or aws login, which this command cannot use itself."
+            return "profile " + profile() + " needs aws sso login or aws login, which Holdfast cannot use itself."
                     + " Choose another profile with the line: credential_process = aws configure export-credentials --profile "
                     + profile();
         }

@@ -1,0 +1,63 @@
+package io.holdfast.consensus.offload;
+
+import io.holdfast.consensus.partition.PartitionReplica;
+import io.holdfast.consensus.tier.TierTable;
+import io.holdfast.internal.v1.SweptCommand;
+import io.holdfast.internal.v1.TierCommand;
+import io.holdfast.internal.v1.TierHead;
+import io.holdfast.storage.tier.ObjectStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Deletes the garbage of one partition. Only committed commands make garbage, so even a former leader deletes nothing else. For one thread. */
+public final class Sweep {
+    private static final int OBJECTS_PER_COMMAND = 100;
+
+    /** The earlier rows are gone, or belong to objects that this cluster may not delete. */
+    private long nextNumber;
+
+    /**
+     * Deletes some objects, and then their rows.
+     *
+     * @param commit as for an {@link Upload}
+     * @param beforeMs only what has become garbage before this time
+     * @param mayDelete tests the id of the cluster that has written an object. Its answers must not change
+     * @return whether more can be due
+     */
+    public boolean run(
+            PartitionReplica replica,
+            ObjectStore store,
+            Consumer<TierCommand> commit,
+            long beforeMs,
+            Predicate<String> mayDelete)
+            throws IOException {
+        List<TierTable.Garbage> due = replica.tier().garbage(nextNumber, OBJECTS_PER_COMMAND).stream()
+                .takeWhile(garbage -> garbage.sinceMs() < beforeMs)
+                .toList();
+        if (due.isEmpty()) {
+            return false;
+        }
+        SweptCommand.Builder swept = SweptCommand.newBuilder();
+        for (TierTable.Garbage garbage : due) {
+            if (mayDelete.test(ObjectNames.writer(garbage.name()))) {
+                store.delete(garbage.name());
+                swept.addNumbers(garbage.number());
+            }
+        }
+        if (swept.getNumbersCount() > 0) {
+            commit.accept(TierCommand.newBuilder().setSwept(swept).build());
+        }
+        nextNumber = due.get(due.size() - 1).number() + 1;
+        return true;
+    }
+
+    /** Makes garbage of an intent from before this time. The caller must know that its own upload has ended. */
+    public static void endOldIntent(PartitionReplica replica, Consumer<TierCommand> commit, long beforeMs) {
+        TierHead head = replica.tier().head();
+        if (!head.getIntent().isEmpty() && head.getIntentMs() < beforeMs) {
+            commit.accept(TierCommand.newBuilder().setIntent("").build());
+        }
+    }
+}

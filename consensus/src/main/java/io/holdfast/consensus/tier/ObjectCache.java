@@ -1,0 +1,240 @@
+package io.holdfast.consensus.tier;
+
+import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.ThreadPools;
+import io.holdfast.consensus.memory.MemoryShare;
+import io.holdfast.storage.tier.DamagedObjectException;
+import io.holdfast.storage.tier.ObjectRange;
+import io.holdfast.storage.tier.ObjectStore;
+import io.holdfast.v1.ErrorReason;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Downloads parts of objects on its own threads, and keeps them in memory for a short time. One for all partitions of a node. Any thread; no
+ * call blocks.
+ *
+ * <p>A download takes its memory before it begins, and waits if there is none. Its bytes then stay until a reader has finished them, or for a
+ * second. So more readers than fit take turns, and do not displace each other's bytes before these are read.
+ */
+public final class ObjectCache implements AutoCloseable {
+    private static final int THREADS = 16;
+    private static final int UNFINISHED_MAX = 1000;
+
+    /** Also the time for which readers get the failure of a download, before one of them repeats it. */
+    private static final long PROTECTED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long TICK_MS = 100;
+
+    private final Store store;
+    private final MemoryShare memory;
+    private final ScheduledExecutorService timer;
+    private final ExecutorService threads = ThreadPools.upTo(THREADS, ThreadPools.daemons("tier-read-%d"));
+    private final LongAdder downloadedBytes = new LongAdder();
+
+    /** The least recently used first. */
+    private final Map<ObjectRange, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+
+    private final Queue<Entry> awaitingMemory = new ArrayDeque<>();
+    private int unfinished;
+    private boolean isTickDue;
+
+    /** Finds the store of the cluster. It may block. */
+    public interface Store {
+        ObjectStore get() throws IOException;
+    }
+
+    private static final class Entry {
+        final ObjectRange range;
+        final CompletableFuture<Void> done = new CompletableFuture<>();
+
+        @Nullable
+        ByteBuffer bytes;
+
+        @Nullable
+        Refusal failure;
+
+        long doneNanos;
+        boolean isRead;
+
+        Entry(ObjectRange range) {
+            this.range = range;
+        }
+
+        boolean isOlderThan(long nanos) {
+            return (bytes != null || failure != null) && System.nanoTime() - doneNanos > nanos;
+        }
+    }
+
+    public ObjectCache(Store store, MemoryShare memory, ScheduledExecutorService timer) {
+        this.store = store;
+        this.memory = memory;
+        this.timer = timer;
+        memory.onShortage(this::giveBack);
+    }
+
+    /**
+     * The caller must not change the bytes.
+     *
+     * @throws Refusal with {@link Refusal#awaited} while they are being downloaded; DATA_DAMAGED or UNAVAILABLE if that has failed
+     */
+    synchronized ByteBuffer get(ObjectRange range) {
+        Entry entry = entries.get(range);
+        if (entry == null) {
+            if (unfinished >= UNFINISHED_MAX) {
+                throw Refusal.later(
+                        ErrorReason.ERROR_REASON_UNAVAILABLE,
+                        "try again later: " + UNFINISHED_MAX + " reads wait for the store of the tier",
+                        Duration.ofSeconds(1));
+            }
+            entry = add(range);
+            awaitingMemory.add(entry);
+            startDownloads();
+        }
+        if (entry.failure != null) {
+            throw entry.failure;
+        }
+        if (entry.bytes == null) {
+            throw Refusal.until(entry.done, "try again: the store of the tier has not sent these records yet");
+        }
+        return entry.bytes;
+    }
+
+    /** Downloads bytes that a reader will probably need, if half of the memory stays for other readers. Returns them if they are here. */
+    synchronized @Nullable ByteBuffer prefetch(ObjectRange range) {
+        Entry entry = entries.get(range);
+        if (entry == null
+                && awaitingMemory.isEmpty()
+                && unfinished < THREADS
+                && unreadBytes() + range.bytes() <= (memory.used() + memory.available()) / 2
+                && makeRoom(range.bytes())) {
+            start(add(range));
+        }
+        return entry == null ? null : entry.bytes;
+    }
+
+    /** A reader has no further use for these bytes. */
+    synchronized void finished(ObjectRange range) {
+        Entry entry = entries.get(range);
+        if (entry != null && entry.bytes != null) {
+            entry.isRead = true;
+            startDownloads();
+        }
+    }
+
+    public long downloadedBytes() {
+        return downloadedBytes.sum();
+    }
+
+    private Entry add(ObjectRange range) {
+        Entry entry = new Entry(range);
+        entries.put(range, entry);
+        unfinished++;
+        tickLater();
+        return entry;
+    }
+
+    private long unreadBytes() {
+        return entries.values().stream()
+                .filter(entry -> !entry.isRead)
+                .mapToLong(entry -> entry.range.bytes())
+                .sum();
+    }
+
+    private void startDownloads() {
+        while (!awaitingMemory.isEmpty()
+                && makeRoom(awaitingMemory.element().range.bytes())) {
+            start(awaitingMemory.remove());
+        }
+    }
+
+    private boolean makeRoom(int bytes) {
+        BooleanSupplier fits = () -> memory.used() == 0 || memory.available() >= bytes;
+        evict(entry -> entry.isRead, fits);
+        evict(entry -> entry.isOlderThan(PROTECTED_NANOS), fits);
+        if (fits.getAsBoolean()) {
+            return true;
+        }
+        memory.askForMore();
+        return false;
+    }
+
+    private synchronized void giveBack() {
+        evict(entry -> entry.isRead || entry.isOlderThan(PROTECTED_NANOS), () -> false);
+    }
+
+    private void evict(Predicate<Entry> mayGo, BooleanSupplier isEnough) {
+        Iterator<Entry> oldest = entries.values().iterator();
+        while (oldest.hasNext() && !isEnough.getAsBoolean()) {
+            Entry entry = oldest.next();
+            if (mayGo.test(entry)) {
+                oldest.remove();
+                memory.release(entry.bytes == null ? 0 : entry.range.bytes());
+            }
+        }
+    }
+
+    private void start(Entry entry) {
+        memory.take(entry.range.bytes());
+        ThreadPools.tryExecute(threads, () -> download(entry));
+    }
+
+    private void download(Entry entry) {
+        ByteBuffer bytes = null;
+        Refusal failure = null;
+        try {
+            bytes = entry.range.download(store.get());
+            downloadedBytes.add(entry.range.bytes());
+        } catch (DamagedObjectException e) {
+            failure = Refusal.of(ErrorReason.ERROR_REASON_DATA_DAMAGED, String.valueOf(e.getMessage()));
+        } catch (IOException | RuntimeException e) {
+            failure = Refusal.later(
+                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+                    "try again later: the store of the tier fails: " + e.getMessage(),
+                    Duration.ofNanos(PROTECTED_NANOS));
+        }
+        synchronized (this) {
+            entry.bytes = bytes;
+            entry.failure = failure;
+            entry.doneNanos = System.nanoTime();
+            unfinished--;
+            memory.release(bytes == null ? entry.range.bytes() : 0);
+            startDownloads();
+        }
+        entry.done.complete(null);
+    }
+
+    private void tickLater() {
+        if (!isTickDue && !entries.isEmpty() && !threads.isShutdown()) {
+            isTickDue = true;
+            timer.schedule(this::tick, TICK_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private synchronized void tick() {
+        isTickDue = false;
+        evict(entry -> entry.isOlderThan(entry.failure == null ? KEPT_NANOS : PROTECTED_NANOS), () -> false);
+        startDownloads();
+        tickLater();
+    }
+
+    @Override
+    public synchronized void close() {
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,195 @@
+package io.holdfast.consensus.offload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.build.Seeds;
+import io.holdfast.internal.v1.TierCommand;
+import io.holdfast.storage.log.RecordCount;
+import io.holdfast.storage.tier.ObjectStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Uploads and sweeps run on a real replica. Between any two of their steps other things happen, also the whole work of a later leader. The
+ * store and the commands fail, take effect late, or lose their answers.
+ */
+class TierSimulationTest {
+    private static final int STEPS = 120;
+    private static final int LEADERS_AT_ONCE_MAX = 3;
+
+    private final List<Runnable> lateInStore = new ArrayList<>();
+    private final List<TierCommand> lateCommands = new ArrayList<>();
+
+    /** When each unfinished upload began. A sweep waits longer than an upload takes. */
+    private final Deque<Long> uploadsSinceMs = new ArrayDeque<>();
+
+    private TieredPartition tier;
+    private SplittableRandom random;
+    private long first;
+    private int depth;
+    private int moved;
+
+    static LongStream seeds() {
+        return LongStream.of(Seeds.many(4)).limit(Math.max(4, Seeds.count(4) / 25));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void shouldKeepEachOffsetReadableOnceAndLeaveNoGarbage(long seed, @TempDir Path folder) throws Exception {
+        random = new SplittableRandom(seed);
+        try (TieredPartition partition = new TieredPartition(folder)) {
+            tier = partition;
+            for (int step = 0; step < STEPS; step++) {
+                act();
+                check();
+            }
+            lateInStore.forEach(Runnable::run);
+            lateCommands.forEach(tier.replica.commands()::commit);
+            tier.sweepAll();
+
+            check();
+            assertThat(tier.objects.keySet()).containsExactlyInAnyOrderElementsOf(tier.listed());
+            assertThat(tier.replica.tier().status().getGarbageObjects()).isZero();
+            assertThat(moved).as("objects that were listed").isPositive();
+        }
+    }
+
+    private void act() {
+        depth++;
+        try {
+            switch (random.nextInt(16)) {
+                case 0, 1, 2, 3, 4 -> tier.append(1 + random.nextInt(4), random.nextInt(6) == 0 ? 200_000 : 100);
+                case 5, 6, 7, 8, 9 -> upload();
+                case 10 -> trim();
+                case 11, 12 -> sweep();
+                case 13, 14 -> deliverSomethingLate();
+                default -> restart();
+            }
+        } catch (IOException | UncheckedIOException e) {
+            assertThat(e).as("only injected faults").hasMessageContaining("injected");
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        } finally {
+            depth--;
+        }
+    }
+
+    private void meanwhile() {
+        while (depth < LEADERS_AT_ONCE_MAX && random.nextInt(4) == 0) {
+            act();
+            check();
+        }
+    }
+
+    private void upload() throws IOException {
+        uploadsSinceMs.addLast(tier.clockMs.get());
+        try {
+            long limit = random.nextLong(tier.log.localStart(), tier.replica.stableOffset() + 1);
+            long bytes = tier.upload(faultyStore(), this::commit, random.nextBoolean() ? 200 : 2 << 20, () -> {
+                meanwhile();
+                return limit;
+            });
+            moved += bytes > 0 ? 1 : 0;
+        } finally {
+            uploadsSinceMs.removeLast();
+        }
+    }
+
+    private void trim() {
+        long end = random.nextInt(4) == 0 ? tier.replica.highWatermark() : tier.log.localStart();
+        first = random.nextLong(first, end + 1);
+        assertThat(tier.replica.commands().trim(first).join()).isEqualTo(first);
+    }
+
+    private void sweep() throws IOException {
+        lateInStore.forEach(Runnable::run); // an hour passes
+        lateInStore.clear();
+        long beforeMs = Objects.requireNonNullElse(uploadsSinceMs.peekFirst(), tier.clockMs.incrementAndGet());
+        tier.clockMs.incrementAndGet();
+        Sweep.endOldIntent(tier.replica, this::commit, beforeMs);
+        new Sweep().run(tier.replica, faultyStore(), this::commit, beforeMs, TieredPartition.CLUSTER::equals);
+    }
+
+    private void deliverSomethingLate() {
+        if (!lateInStore.isEmpty() && random.nextBoolean()) {
+            lateInStore.remove(random.nextInt(lateInStore.size())).run();
+        } else if (!lateCommands.isEmpty()) {
+            tier.replica.commands().commit(lateCommands.remove(random.nextInt(lateCommands.size())));
+        }
+    }
+
+    private void restart() throws IOException, InterruptedException {
+        if (random.nextInt(3) == 0) {
+            tier.partition.hibernate();
+            check();
+            tier.partition.open();
+        }
+    }
+
+    private ObjectStore faultyStore() {
+        return new MemoryObjects(tier.objects) {
+            @Override
+            void change(Runnable effect) throws IOException {
+                faulty(effect, () -> lateInStore.add(effect));
+            }
+
+            @Override
+            public InputStream read(String name, long position, long bytes) throws IOException {
+                faulty(() -> {}, () -> {});
+                return super.read(name, position, bytes);
+            }
+        };
+    }
+
+    private void commit(TierCommand command) {
+        try {
+            faulty(() -> tier.replica.commands().commit(command), () -> lateCommands.add(command));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void faulty(Runnable now, Runnable later) throws IOException {
+        meanwhile();
+        int fault = random.nextInt(24);
+        if (fault == 0) {
+            later.run();
+        } else if (fault != 1) {
+            now.run();
+        }
+        meanwhile();
+        if (fault <= 2) {
+            throw new IOException(
+                    "injected: " + List.of("late", "failed", "lost answer").get(fault));
+        }
+    }
+
+    private void check() {
+        assertThat(tier.objects.keySet()).as("the store has all listed objects").containsAll(tier.listed());
+        tier.assertEachOffsetOnceFrom(first, 1 << random.nextInt(21));
+        long end = tier.replica.highWatermark();
+        if (first < end) {
+            long offset = random.nextLong(first, end);
+            Map.Entry<Long, Long> batch = tier.appendMs.floorEntry(offset);
+            long expected = Math.max(first, batch.getKey());
+            assertThat(TieredPartition.downloaded(() -> tier.log.offsetAt(batch.getValue())))
+                    .isEqualTo(expected);
+            assertThat(tier.log.lowerBoundAt(batch.getValue())).isBetween(first, expected);
+            assertThat(tier.log.count(offset, end)).isEqualTo(RecordCount.exactly(end - offset));
+            assertThat(tier.log.recordsEnd(offset + 1)).isEqualTo(offset + 1);
+        }
+    }
+}
