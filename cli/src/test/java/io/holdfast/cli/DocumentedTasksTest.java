@@ -29,7 +29,7 @@ class DocumentedTasksTest {
             "certificate create|--certificates|context add", // DocumentedClusterIT
             "node repair", // needs a stopped node: SingleNodeRepairIT, DamagedMemberIT
             "--password-prompt", // needs a terminal
-            "s3://", // BucketIT
+            "s3://", // BucketIT, TierBucketIT
             "holdfast doctor")); // DoctorIT; its result depends on the machine
 
     private final Instant beforeTheBackups = Instant.now();
@@ -70,6 +70,11 @@ class DocumentedTasksTest {
                 "operate/repair.md");
         assertThat(run(pages, "queue create orders billing", "schema config --compatibility full"))
                 .isGreaterThan(25);
+    }
+
+    @Test
+    void shouldRunTheCommandsForTheTier() throws Exception {
+        assertThat(run("operate/tier.md", "tier set " + folder)).isGreaterThan(6);
     }
 
     @Test

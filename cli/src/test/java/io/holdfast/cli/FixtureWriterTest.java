@@ -181,6 +181,17 @@ class FixtureWriterTest {
                 (client, host) -> new StoredLevel5(client, host + ":9092").writeSecond());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void writeTier(String engine) throws Exception {
+        writeAroundACheckpoint(
+                engine,
+                "tier",
+                (client, host) -> new StoredTier(client).write("checkpoint"),
+                (client, host) -> new StoredTier(client).write("log"));
+        LocalCluster.deleteTree(StoredTier.PLACE);
+    }
+
     private interface Step {
         void write(HoldfastClient client, String host) throws Exception;
     }
@@ -216,6 +227,7 @@ class FixtureWriterTest {
     private static Map<String, String> variables(String checkpointInterval) {
         Map<String, String> variables = new HashMap<>(StoredLevel4.PORTS);
         variables.put("HOLDFAST_LISTEN_KAFKA_PORT", "9092");
+        variables.put("HOLDFAST_STORAGE_TIER_OBJECT_SIZE", "1KiB");
         variables.put("HOLDFAST_RAFT_CHECKPOINT_INTERVAL", checkpointInterval);
         return variables;
     }

@@ -627,6 +627,25 @@ class FixturesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void shouldOpenTheListsOfTheTier(String engine) throws Exception {
+        try (Node node = OneNode.start(unzip(5, engine + "-tier"), host, "partitions.engine=" + engine);
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            new StoredTier(client).assertListed();
+        }
+    }
+
+    @Test
+    void shouldRestoreTopicsThatUseTheTier() throws Exception {
+        try (Node node = OneNode.start(folder.resolve("data"), host, "storage.tier-object-size=1KiB");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            client.tier().set(Files.createDirectory(folder.resolve("tier")).toString(), "");
+            CommandRun.output("backup", "restore", unzip(5, "tier-backup").toString(), "-a", node.address());
+            new StoredTier(client).assertRestored();
+        }
+    }
+
     private Node startForLevel4(Path data, String engine) throws IOException, InterruptedException {
         return OneNode.start(
                 data,

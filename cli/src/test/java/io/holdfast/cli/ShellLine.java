@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  */
 record ShellLine(String input, List<String> arguments) {
     private static final Pattern LINE = Pattern.compile(
-            "^ *(?:seq (?<count>\\d+) \\| |echo \"(?<text>[^\"]*)\" \\| )?(?:\\./)?holdfast (?<arguments>(?:'[^']*'|[^#>|&])+)");
+            "^ *(?:seq (?:-f \\S+ )?(?<count>\\d+) \\| |echo \"(?<text>[^\"]*)\" \\| )?(?:\\./)?holdfast (?<arguments>(?:'[^']*'|[^#>|&])+)");
 
     private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\\S)+");
     private static final Pattern LEASE = Pattern.compile("\"lease\":\\s*\"([^\"]+)\"");

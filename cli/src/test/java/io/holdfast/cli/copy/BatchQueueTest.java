@@ -45,7 +45,7 @@ public class BatchQueueTest {
                             .map(some -> batch(0, some))
                             .toList(),
                     read.isEmpty() ? sourceEnd : read.get(read.size() - 1) + 1);
-            MirrorAdmin.Part part = queue.next(random.nextInt(1_000), 0);
+            MirrorAdmin.Part part = queue.next(random.nextInt(1_000), 0, 0);
             if (part.from() == end) {
                 for (RestoredBatch one : part.batches()) {
                     assertThat(one.firstOffset()).isBetween(end, end + 65_535);

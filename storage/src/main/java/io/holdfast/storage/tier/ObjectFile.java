@@ -43,7 +43,11 @@ public record ObjectFile(
         LogSlice read(long offset, long untilOffset, int bytesMax) throws IOException;
     }
 
-    /** Writes the whole batches from an offset on, until the file has about this size or the next batch ends after {@code limit}. */
+    /**
+     * Writes the whole batches from an offset on, until the file has about this size or the next batch ends after {@code limit}.
+     *
+     * @param file must be empty. It is not truncated, because ext4 would then write it to the disk when it is closed
+     */
     public static ObjectFile write(Path file, String name, Source log, long from, long limit, long bytes)
             throws IOException {
         List<ObjectIndex.Entry> pieces = new ArrayList<>();
@@ -51,7 +55,7 @@ public record ObjectFile(
         long records = 0;
         BatchEntry first = null;
         BatchEntry last = null;
-        try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+        try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE)) {
             append(out, name, ObjectIndex.MAGIC.duplicate());
             while (until < limit && out.position() < bytes) {
                 LogSlice slice = before(limit, log.read(until, limit, (int) Math.min(bytes, PIECE_BYTES)), until);

@@ -53,6 +53,6 @@ class KafkaSourceTest {
         Map<String, String> settings = new HashMap<>(more);
         settings.put("bootstrap.servers", broker.address());
         settings.put("request.timeout.ms", "120000");
-        return new KafkaConnector().connect(settings, Compression.NONE);
+        return new KafkaConnector().connect(settings, Compression.NONE, false);
     }
 }
