@@ -433,6 +433,21 @@ class ConsoleIT extends HealthyCluster {
     }
 
     @Test
+    void shouldGiveATopicALocalLimitAndShowItsTier(@TempDir Path store) {
+        client.tier().set(store.toString(), "");
+        client.topics().create("history", 1, 3);
+        browser.go("topics/history");
+        browser.click("Change");
+        browser.type("retainLocalBytes", "1MiB");
+        checkCommand("topic update history --retain-local-bytes 1MiB");
+        browser.run("document.querySelector('dialog form').requestSubmit()");
+
+        browser.see("a partition on disk");
+        browser.see("First local offset");
+        assertThat(client.topics().get("history").config().retainLocalBytes()).isEqualTo(1 << 20);
+    }
+
+    @Test
     void shouldDeliverDeadLettersAgain() {
         work("letters", 3, 0);
         browser.go("queues/jobs/letters");

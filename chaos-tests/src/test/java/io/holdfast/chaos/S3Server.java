@@ -1,5 +1,8 @@
 package io.holdfast.chaos;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.common.base.Splitter;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -7,6 +10,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -19,7 +23,9 @@ import software.amazon.awssdk.services.s3.S3Client;
  */
 public final class S3Server implements Closeable {
     private static final String USER = "tester";
-    private static final String SECRET = "secret";
+    private static final String SECRET = "made-up-secret";
+    private static final String LOG = "server.log";
+
     private static final long START_MS = 180_000;
 
     private final Process process;
@@ -61,8 +67,45 @@ public final class S3Server implements Closeable {
                         "--properties",
                         settings.toString())
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("s3proxy.log").toFile())
+                .redirectOutput(folder.resolve(LOG).toFile())
                 .start();
+        return withBucket(process, endpoint, folder, bucket);
+    }
+
+    /** MinIO instead, with a bucket on the disk. Skips the test if the program is missing. */
+    public static S3Server startMinio(Path folder, String bucket) throws Exception {
+        assumeTrue(
+                Splitter.on(File.pathSeparator)
+                        .splitToStream(System.getenv("PATH"))
+                        .anyMatch(path -> Files.isExecutable(Path.of(path, "minio"))),
+                "put minio on the path, such as that of conda-forge's package minio-server");
+        String address = "127.0.0.1:" + FreePort.find();
+        ProcessBuilder minio = new ProcessBuilder(
+                "minio",
+                "server",
+                "--quiet",
+                "--address",
+                address,
+                "--certs-dir",
+                folder.resolve("certificates").toString(),
+                folder.resolve("data").toString());
+        minio.environment()
+                .putAll(Map.of(
+                        "MINIO_ROOT_USER",
+                        USER,
+                        "MINIO_ROOT_PASSWORD",
+                        SECRET,
+                        "MINIO_BROWSER",
+                        "off",
+                        "MINIO_UPDATE",
+                        "off"));
+        Process process = minio.redirectErrorStream(true)
+                .redirectOutput(folder.resolve(LOG).toFile())
+                .start();
+        return withBucket(process, URI.create("http://" + address), folder, bucket);
+    }
+
+    private static S3Server withBucket(Process process, URI endpoint, Path folder, String bucket) throws Exception {
         System.setProperty("aws.accessKeyId", USER);
         System.setProperty("aws.secretAccessKey", SECRET);
         S3Server server = new S3Server(process, endpoint);
@@ -74,7 +117,7 @@ public final class S3Server implements Closeable {
             } catch (RuntimeException e) {
                 if (!process.isAlive() || System.nanoTime() > until) {
                     server.close();
-                    throw new IOException("no S3 server: " + Files.readString(folder.resolve("s3proxy.log")), e);
+                    throw new IOException("no S3 server: " + Files.readString(folder.resolve(LOG)), e);
                 }
                 Thread.sleep(100);
             }

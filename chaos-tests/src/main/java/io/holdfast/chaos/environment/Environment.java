@@ -122,6 +122,11 @@ public interface Environment extends AutoCloseable {
 
     Path dataDirectory(int node);
 
+    /** A folder that all nodes reach under this path. No fault of a disk affects it. */
+    default Path sharedFolder() {
+        throw new UnsupportedOperationException("share a folder between nodes");
+    }
+
     boolean isRunning(int node);
 
     /** @param isCounted chooses among the open files */

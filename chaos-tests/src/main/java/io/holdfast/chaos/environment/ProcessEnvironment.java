@@ -201,6 +201,15 @@ public final class ProcessEnvironment implements Environment {
     }
 
     @Override
+    public Path sharedFolder() {
+        try {
+            return Files.createDirectories(cluster.folder().toAbsolutePath().resolve("shared"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
     public boolean isRunning(int node) {
         return cluster.node(node).isRunning();
     }

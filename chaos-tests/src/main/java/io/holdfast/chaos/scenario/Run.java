@@ -5,10 +5,12 @@ import io.holdfast.chaos.environment.Environment;
 import io.holdfast.chaos.environment.Wire;
 import io.holdfast.chaos.workload.HeldDelivery;
 import io.holdfast.chaos.workload.Workload;
+import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.client.Engine;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.NodeState;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -455,6 +457,20 @@ public final class Run {
         environment.wipe(node);
         down.add(node);
         log.begin(node, "down", "wipe");
+    }
+
+    /** The folder is gone for all nodes during a step, as if it were not mounted. */
+    void withoutSharedFolder(Scenario.Faults step) throws Exception {
+        Path folder = environment.sharedFolder();
+        Path away = Files.move(folder, folder.resolveSibling("unmounted"));
+        log.begin(Environment.CLIENTS, "store", "unmount");
+        try {
+            step.inject(this);
+        } finally {
+            LocalCluster.deleteTree(folder); // an upload that was under way can have made it again
+            Files.move(away, folder);
+            log.end(Environment.CLIENTS, "store", "mount");
+        }
     }
 
     /** Kills a node and deletes its data. It keeps its settings. */

@@ -244,6 +244,15 @@ public final class Scenarios {
                     .configured(ReplicaScripts.LONG_LOGS)
                     .with(LogWorkload.of(LogShape.TRIMMED)),
             Scenario.of(
+                            "tier",
+                            "records move to a store that goes away; leaders are killed, suspended or wiped, or all nodes lose power",
+                            TierScripts::leadersAndStore,
+                            PROCESSES,
+                            FILES,
+                            POWER)
+                    .configured(TierScripts.SMALL_OBJECTS)
+                    .with(LogWorkload.of(LogShape.TIERED)),
+            Scenario.of(
                             "new-replica",
                             "a node without data copies a large partition slowly, while clients write to it",
                             ReplicaScripts::copiesUnderLoad,

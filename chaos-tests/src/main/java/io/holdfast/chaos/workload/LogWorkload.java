@@ -46,6 +46,10 @@ public final class LogWorkload extends Workload {
 
     @Override
     public void prepare() {
+        if (shape.localBytes() > 0) {
+            Path store = environment().sharedFolder();
+            make(() -> client().tier().set(store.toString(), ""));
+        }
         createTopic(shape.topic(), shape.config());
         fill();
     }

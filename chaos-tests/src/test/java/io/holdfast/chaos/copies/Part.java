@@ -51,6 +51,7 @@ interface Part {
                 new MessageIdPart(),
                 new SchemaPart(),
                 new PulsarPart(),
+                new TierPart(),
                 new ClockPart(),
                 new SchedulePart(),
                 new PreparedPart(),

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.cli.Main;
+import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.client.ClientSettings;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Position;
@@ -23,6 +24,8 @@ import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.record.Compression;
 import io.holdfast.record.RecordHeader;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -42,6 +45,7 @@ final class Site implements AutoCloseable {
 
     private final EmbeddedCluster cluster;
     private final HoldfastClient client;
+    private final Path tier = Files.createTempDirectory("holdfast-tier-");
 
     Site(int nodes) throws IOException {
         cluster = EmbeddedCluster.startWith(
@@ -51,10 +55,12 @@ final class Site implements AutoCloseable {
                         RunningCluster.KAFKA,
                         RunningCluster.ROCKETMQ,
                         RunningCluster.PULSAR,
-                        "storage.compaction-lag=1s"));
+                        "storage.compaction-lag=1s",
+                        "storage.tier-object-size=1KiB"));
         client = HoldfastClient.connect(
                 ClientSettings.builder(address()).requestTimeout(PATIENCE).build());
         await("the feature level", PATIENCE, () -> client.cluster().describe().featureLevel() == FeatureLevel.KNOWN);
+        client.tier().set(tier.toString(), "");
     }
 
     EmbeddedCluster cluster() {
@@ -141,5 +147,6 @@ final class Site implements AutoCloseable {
         client.close();
         cluster.passed(); // the seed says more than the files
         cluster.close();
+        LocalCluster.deleteTree(tier);
     }
 }
