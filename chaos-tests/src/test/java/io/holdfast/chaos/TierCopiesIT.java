@@ -51,15 +51,18 @@ class TierCopiesIT extends TierCluster {
         return numbers(from, ReaderSettings.builder(topic).from(Position.earliest()));
     }
 
-    /** Its queue group needs the records from offset 300 on. */
+    /** Its queue group is older than its local limit, and needs the records from offset 300 on. */
     private static void fillWithAGroup(String topic) {
-        fill(topic, 300);
+        client.topics().create(topic, 1, 1);
         client.queueGroups()
                 .create(
                         topic,
                         "workers",
-                        QueueGroupConfig.builder().start(Position.latest()).build());
-        write(client, topic, 0, 300, 500);
+                        QueueGroupConfig.builder().start(Position.earliest()).build());
+        write(client, topic, 0, 0, 500);
+        client.queueGroups().seek(topic, "workers", List.of(), Position.offset(300));
+        client.topics().update(topic, config -> config.retainLocalBytes(20_000L));
+        awaitOffloaded(topic, 0, 250);
     }
 
     private static void assertComplete(EmbeddedCluster copy, HoldfastClient ofCopy, String topic) {
@@ -102,9 +105,7 @@ class TierCopiesIT extends TierCluster {
                 HoldfastClient ofCopy = copy.connect()) {
             awaitLevel(ofCopy);
             ofCopy.tier().set(store.toString(), ""); // clusters can share a place
-            Thread mirror = new Thread(() -> execute(copy, "mirror run" + source));
-            mirror.start();
-            try {
+            try (AutoCloseable mirror = inBackground(copy, "mirror run" + source)) {
                 copy.awaitCaughtUp(ofCopy, 1, "mirrored", List.of(500L), PATIENCE);
                 awaitOffloaded(copy, ofCopy, "mirrored", 0, 180);
                 await(
@@ -116,15 +117,16 @@ class TierCopiesIT extends TierCluster {
                                 .isEmpty());
                 assertThat(copy.replicas(ofCopy, 1, "mirrored").get(0).tier().localStartOffset())
                         .isLessThanOrEqualTo(tierOf("mirrored").localStartOffset());
-            } finally {
-                await("the end of the mirror", PATIENCE, () -> {
-                    mirror.interrupt();
-                    return !mirror.isAlive();
-                });
             }
             assertThatThrownBy(() -> ofCopy.mirrors()
                             .discard(ofCopy.mirrors().describe("mirrored").status(), 0, 100, 500))
                     .hasMessageContaining("already in the tier");
+            assertThatThrownBy(() -> ofCopy.queueGroups()
+                            .create(
+                                    "mirrored",
+                                    "own",
+                                    QueueGroupConfig.builder().build()))
+                    .hasMessageContaining("latest record");
 
             assertThat(execute(copy, "mirror promote --quiet-time 1ms" + source))
                     .isZero();
@@ -133,6 +135,35 @@ class TierCopiesIT extends TierCluster {
             assertThat(execute(copy, "mirror verify" + source)).isZero();
             copy.passed();
         }
+    }
+
+    @Test
+    void shouldGiveAMirrorOfKafkaTheLocalLimitsOfItsSource() throws Exception {
+        fill("moved", 300);
+
+        try (EmbeddedCluster copy = EmbeddedCluster.startWith(1, SETTINGS);
+                HoldfastClient ofCopy = copy.connect()) {
+            awaitLevel(ofCopy);
+            ofCopy.tier().set(store.toString(), "");
+            try (AutoCloseable mirror =
+                    inBackground(copy, "mirror run moved --from-kafka " + cluster.kafkaAddresses())) {
+                copy.awaitCaughtUp(ofCopy, 1, "moved", List.of(300L), PATIENCE);
+                write(client, "moved", 0, 300, 400);
+                copy.awaitCaughtUp(ofCopy, 1, "moved", List.of(400L), PATIENCE);
+                awaitOffloaded(copy, ofCopy, "moved", 0, 100);
+            }
+            assertThat(all(ofCopy, "moved")).isEqualTo(range(0, 400));
+            copy.passed();
+        }
+    }
+
+    private static AutoCloseable inBackground(EmbeddedCluster on, String line) {
+        Thread thread = new Thread(() -> execute(on, line));
+        thread.start();
+        return () -> await("the end of " + line, PATIENCE, () -> {
+            thread.interrupt();
+            return !thread.isAlive();
+        });
     }
 
     @Test

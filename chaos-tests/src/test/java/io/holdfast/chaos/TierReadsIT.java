@@ -334,6 +334,29 @@ class TierReadsIT extends TierCluster {
     }
 
     @Test
+    void shouldTakeRecordsAgainWhenRetentionHasMadeRoomInAProtectedTopic() {
+        client.topics()
+                .create(
+                        "guarded",
+                        TopicConfig.builder()
+                                .partitions(1)
+                                .retainLocalBytes(20_000L)
+                                .retainBytes(200_000)
+                                .protectUnsettled(true)
+                                .build());
+        TopicPartition partition = TopicPartition.of("guarded", 0);
+        for (int from = 0; from < 400; from += 100) {
+            write(client, "guarded", 0, from, from + 100);
+            awaitOffloaded("guarded", 0, from + 20);
+        }
+
+        await("retention", PATIENCE, () -> client.topics().offset(partition, Position.earliest()) > 100);
+        write(client, "guarded", 0, 400, 401);
+        assertThat(numbers(client, ReaderSettings.builder("guarded").from(Position.offset(300))))
+                .isEqualTo(range(300, 401));
+    }
+
+    @Test
     void shouldRefuseCompactionAndSubjectsForGoodAndKeepTheObjectsReadable() {
         fill("former", 200);
         client.topics().update("former", config -> config.retainLocalBytes(null));

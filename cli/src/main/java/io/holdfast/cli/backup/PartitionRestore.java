@@ -110,7 +110,8 @@ final class PartitionRestore {
         try (PartitionBatches batches = batches(Math.max(end, range.start()), range.end())) {
             fill(queue, batches, callBytes);
             while (queue.stored() < range.end()) {
-                MirrorAdmin.Part part = queue.next(callBytes, 0, localStart);
+                MirrorAdmin.Part part = queue.next(
+                        callBytes, 0, target.status().topic().config().hasLocalLimit() ? localStart : 0);
                 Future<Long> underWay = sender.submit(() -> send(target, part, progress));
                 fill(queue, batches, 2 * callBytes);
                 queue.setStored(Parallel.await(underWay));

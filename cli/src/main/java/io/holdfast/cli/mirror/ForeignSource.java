@@ -107,7 +107,7 @@ final class ForeignSource implements MirrorSource {
                                 0,
                                 new byte[0],
                                 one.stable(),
-                                Long.MAX_VALUE)) // Kafka has no queue groups
+                                one.stable())) // Kafka has no queue groups
                         .toList(),
                 List.of(),
                 Map.of());

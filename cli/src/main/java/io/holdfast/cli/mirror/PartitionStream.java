@@ -59,7 +59,9 @@ final class PartitionStream {
         target = described;
         check.completeAt(completeMs);
         kept = source.kept();
-        localStart = source.localStart();
+        localStart = described.status().topic().config().hasLocalLimit()
+                ? source.localStart()
+                : 0; // older nodes refuse the field
         if (!check.isVerified()) {
             return;
         }
@@ -68,8 +70,7 @@ final class PartitionStream {
             trimTo = Math.min(source.start(), queue.stored());
         }
         boolean removesByItself = SourceCheck.deletesInside(described);
-        boolean mayOffload = described.status().topic().config().hasLocalLimit()
-                && copy.localStart() < Math.min(localStart, copy.end());
+        boolean mayOffload = copy.localStart() < Math.min(localStart, copy.end());
         isReportDue = (removesByItself && copy.kept() < Math.min(kept, copy.end()))
                 || (mayOffload && System.nanoTime() - reportedNanos >= REPORT_NANOS);
         sendSoon();

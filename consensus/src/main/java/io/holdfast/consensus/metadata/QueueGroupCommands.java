@@ -71,7 +71,13 @@ final class QueueGroupCommands {
             return image;
         }
         if (StreamGroups.refuses(image, topic, command.getConfig(), context)
-                || TierRules.refuses(TierRules.ofNewGroup(image, topic, command.getConfig()), context)
+                || TierRules.refuses(
+                        TierRules.ofNewGroup(
+                                image,
+                                topic,
+                                command.getName(),
+                                command.getConfig().getStart()),
+                        context)
                 || DeadLetterTargets.refuses(image, topic.getName(), command.getName(), command.getConfig(), context)) {
             return image;
         }

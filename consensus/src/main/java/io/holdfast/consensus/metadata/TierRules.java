@@ -2,7 +2,7 @@ package io.holdfast.consensus.metadata;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.v1.QueueConfig;
+import io.holdfast.v1.Start;
 import io.holdfast.v1.TierStore;
 import io.holdfast.v1.TopicConfig;
 import org.jspecify.annotations.Nullable;
@@ -54,9 +54,12 @@ public final class TierRules {
                 : null;
     }
 
-    /** A copy gets the groups of its original, and keeps their records. */
-    public static @Nullable String ofNewGroup(MetadataImage image, TopicRow topic, QueueConfig config) {
-        return !image.tier().has(topic.getTopicId()) || config.getStart().hasLatest() || TopicRole.COPY.isOf(topic)
+    /** Also for a partition that joins a group. A copy keeps the records of the groups that it gets from its original. */
+    public static @Nullable String ofNewGroup(MetadataImage image, TopicRow topic, String group, Start start) {
+        boolean isCopied = Mirrors.isRestoring(topic)
+                || (Mirrors.isReadOnly(topic)
+                        && topic.getMirror().getQueueGroupsList().contains(group));
+        return !image.tier().has(topic.getTopicId()) || start.hasLatest() || isCopied
                 ? null
                 : "start the queue group at the latest record, or use a consumer group: topic '" + topic.getName()
                         + "' moves records to the tier, where queue groups cannot read them";

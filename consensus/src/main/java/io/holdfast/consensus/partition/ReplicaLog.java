@@ -184,6 +184,12 @@ public final class ReplicaLog implements ReadableLog {
         return offset < localStart() && offset >= firstOffset();
     }
 
+    /** Where the object with this offset ends; the offset itself if it is in none. */
+    public long objectEnd(long offset) {
+        TierObject object = isOffloaded(offset) ? tier().containing(offset) : null;
+        return object == null ? offset : object.getUntilOffset();
+    }
+
     public boolean hasObjects() {
         return isOffloaded(localStart() - 1);
     }
@@ -392,7 +398,7 @@ public final class ReplicaLog implements ReadableLog {
     public @Nullable CompletableFuture<Void> download(long offset) {
         try {
             if (isOffloaded(offset)) {
-                tier().read(offset, offset + 1, 1, ReadMemory.FRESH);
+                tier().download(offset);
             }
             return null;
         } catch (Refusal e) {

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectCache implements AutoCloseable {
     private static final int THREADS = 16;
     private static final int UNFINISHED_MAX = 1000;
+    private static final int INDEXES_MAX = 2 * UNFINISHED_MAX;
 
     /** Also the time for which readers get the failure of a download, before one of them repeats it. */
     private static final long PROTECTED_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -52,6 +53,8 @@ public final class ObjectCache implements AutoCloseable {
 
     private final Queue<Entry> awaitingMemory = new ArrayDeque<>();
     private int unfinished;
+    private int indexes;
+    private int piecesWithMemory;
     private boolean isTickDue;
 
     /** Finds the store of the cluster. It may block. */
@@ -59,8 +62,15 @@ public final class ObjectCache implements AutoCloseable {
         ObjectStore get() throws IOException;
     }
 
+    /** A read needs both at the same time. So indexes, which are small, neither wait for memory nor make room for pieces. */
+    enum Kind {
+        INDEX,
+        PIECE
+    }
+
     private static final class Entry {
         final ObjectRange range;
+        final Kind kind;
         final CompletableFuture<Void> done = new CompletableFuture<>();
 
         @Nullable
@@ -72,7 +82,8 @@ public final class ObjectCache implements AutoCloseable {
         long doneNanos;
         boolean isRead;
 
-        Entry(ObjectRange range) {
+        Entry(ObjectRange range, Kind kind) {
+            this.kind = kind;
             this.range = range;
         }
 
@@ -93,7 +104,7 @@ public final class ObjectCache implements AutoCloseable {
      *
      * @throws Refusal with {@link Refusal#awaited} while they are being downloaded; DATA_DAMAGED or UNAVAILABLE if that has failed
      */
-    synchronized ByteBuffer get(ObjectRange range) {
+    synchronized ByteBuffer get(ObjectRange range, Kind kind) {
         Entry entry = entries.get(range);
         if (entry == null) {
             if (unfinished >= UNFINISHED_MAX) {
@@ -102,9 +113,13 @@ public final class ObjectCache implements AutoCloseable {
                         "try again later: " + UNFINISHED_MAX + " reads wait for the store of the tier",
                         Duration.ofSeconds(1));
             }
-            entry = add(range);
-            awaitingMemory.add(entry);
-            startDownloads();
+            entry = add(range, kind);
+            if (kind == Kind.INDEX) {
+                start(entry);
+            } else {
+                awaitingMemory.add(entry);
+                startDownloads();
+            }
         }
         if (entry.failure != null) {
             throw entry.failure;
@@ -116,14 +131,14 @@ public final class ObjectCache implements AutoCloseable {
     }
 
     /** Downloads bytes that a reader will probably need, if half of the memory stays for other readers. Returns them if they are here. */
-    synchronized @Nullable ByteBuffer prefetch(ObjectRange range) {
+    synchronized @Nullable ByteBuffer prefetch(ObjectRange range, Kind kind) {
         Entry entry = entries.get(range);
         if (entry == null
                 && awaitingMemory.isEmpty()
                 && unfinished < THREADS
                 && unreadBytes() + range.bytes() <= (memory.used() + memory.available()) / 2
                 && makeRoom(range.bytes())) {
-            start(add(range));
+            start(add(range, kind));
         }
         return entry == null ? null : entry.bytes;
     }
@@ -141,8 +156,11 @@ public final class ObjectCache implements AutoCloseable {
         return downloadedBytes.sum();
     }
 
-    private Entry add(ObjectRange range) {
-        Entry entry = new Entry(range);
+    private Entry add(ObjectRange range, Kind kind) {
+        if (kind == Kind.INDEX) {
+            evict(old -> old.kind == Kind.INDEX && old.bytes != null, () -> indexes < INDEXES_MAX);
+        }
+        Entry entry = new Entry(range, kind);
         entries.put(range, entry);
         unfinished++;
         tickLater();
@@ -164,9 +182,9 @@ public final class ObjectCache implements AutoCloseable {
     }
 
     private boolean makeRoom(int bytes) {
-        BooleanSupplier fits = () -> memory.used() == 0 || memory.available() >= bytes;
+        BooleanSupplier fits = () -> piecesWithMemory == 0 || memory.available() >= bytes;
         evict(entry -> entry.isRead, fits);
-        evict(entry -> entry.isOlderThan(PROTECTED_NANOS), fits);
+        evict(ObjectCache::isUnprotectedPiece, fits);
         if (fits.getAsBoolean()) {
             return true;
         }
@@ -175,7 +193,11 @@ public final class ObjectCache implements AutoCloseable {
     }
 
     private synchronized void giveBack() {
-        evict(entry -> entry.isRead || entry.isOlderThan(PROTECTED_NANOS), () -> false);
+        evict(ObjectCache::isUnprotectedPiece, () -> false);
+    }
+
+    private static boolean isUnprotectedPiece(Entry entry) {
+        return entry.kind == Kind.PIECE && (entry.isRead || entry.isOlderThan(PROTECTED_NANOS));
     }
 
     private void evict(Predicate<Entry> mayGo, BooleanSupplier isEnough) {
@@ -184,13 +206,29 @@ public final class ObjectCache implements AutoCloseable {
             Entry entry = oldest.next();
             if (mayGo.test(entry)) {
                 oldest.remove();
-                memory.release(entry.bytes == null ? 0 : entry.range.bytes());
+                if (entry.bytes != null) {
+                    release(entry);
+                }
             }
+        }
+    }
+
+    private void release(Entry entry) {
+        memory.release(entry.range.bytes());
+        count(entry.kind, -1);
+    }
+
+    private void count(Kind kind, int change) {
+        if (kind == Kind.INDEX) {
+            indexes += change;
+        } else {
+            piecesWithMemory += change;
         }
     }
 
     private void start(Entry entry) {
         memory.take(entry.range.bytes());
+        count(entry.kind, 1);
         ThreadPools.tryExecute(threads, () -> download(entry));
     }
 
@@ -213,7 +251,9 @@ public final class ObjectCache implements AutoCloseable {
             entry.failure = failure;
             entry.doneNanos = System.nanoTime();
             unfinished--;
-            memory.release(bytes == null ? entry.range.bytes() : 0);
+            if (bytes == null) {
+                release(entry);
+            }
             startDownloads();
         }
         entry.done.complete(null);

@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.component.Replica;
 import io.holdfast.consensus.component.SkippedOffsets;
+import io.holdfast.consensus.tier.ObjectCache.Kind;
 import io.holdfast.consensus.timestamp.OffloadedSpans;
 import io.holdfast.consensus.timestamp.TimestampSpan;
 import io.holdfast.internal.v1.TierObject;
@@ -71,10 +72,28 @@ public final class OffloadedRecords implements OffloadedSpans {
         cache.finished(index.pieces().get(number).range());
         readAhead(object, index.pieces().subList(number + 1, index.pieces().size()), untilOffset);
         // The reader must not need this piece again, only to learn that the next offsets have no records.
-        long next = number + 1 < index.pieces().size()
+        long next = startOfNext(object, index, number);
+        return new LogSlice(slice.batches(), slice.bytes(), Math.max(slice.nextOffset(), Math.min(next, untilOffset)));
+    }
+
+    /** Gets the piece with this offset, and returns where the next one begins. {@code Long.MAX_VALUE} if the offset is in no object. */
+    public long download(long offset) {
+        TierObject object = containing(offset);
+        if (object == null) {
+            return Long.MAX_VALUE;
+        }
+        ObjectIndex index = index(object);
+        int number = index.lastFrom(offset);
+        if (number >= 0) {
+            piece(object, index, number);
+        }
+        return startOfNext(object, index, number);
+    }
+
+    private static long startOfNext(TierObject object, ObjectIndex index, int number) {
+        return number + 1 < index.pieces().size()
                 ? index.pieces().get(number + 1).firstOffset()
                 : object.getUntilOffset();
-        return new LogSlice(slice.batches(), slice.bytes(), Math.max(slice.nextOffset(), Math.min(next, untilOffset)));
     }
 
     private void readAhead(TierObject object, List<ObjectIndex.Entry> rest, long untilOffset) {
@@ -82,14 +101,14 @@ public final class OffloadedRecords implements OffloadedSpans {
         TierObject next = rest.size() < 2 * PIECES_AHEAD && object.getUntilOffset() < untilOffset
                 ? containing(object.getUntilOffset())
                 : null;
-        ByteBuffer index = next == null ? null : cache.prefetch(ObjectRows.index(next));
+        ByteBuffer index = next == null ? null : cache.prefetch(ObjectRows.index(next), Kind.INDEX);
         if (next != null && index != null) {
             ahead.addAll(ObjectIndex.decode(next.getName(), index).pieces());
         }
         ahead.stream()
                 .limit(PIECES_AHEAD)
                 .filter(piece -> piece.firstOffset() < untilOffset)
-                .forEach(piece -> cache.prefetch(piece.range()));
+                .forEach(piece -> cache.prefetch(piece.range(), Kind.PIECE));
     }
 
     /** The first offset that was appended at or after this time. Empty if all objects are older. */
@@ -130,14 +149,13 @@ public final class OffloadedRecords implements OffloadedSpans {
         if (object == null || span.until() > object.getUntilOffset()) {
             return List.of(span);
         }
-        List<ObjectIndex.Entry> pieces = index(object).pieces();
+        ObjectIndex index = index(object);
+        List<ObjectIndex.Entry> pieces = index.pieces();
         List<TimestampSpan> parts = new ArrayList<>();
         for (int i = 0; i < pieces.size(); i++) {
             ObjectIndex.Entry piece = pieces.get(i);
             long from = Math.max(span.from(), piece.firstOffset());
-            long until = i + 1 < pieces.size()
-                    ? Math.min(span.until(), pieces.get(i + 1).firstOffset())
-                    : span.until();
+            long until = Math.min(span.until(), startOfNext(object, index, i));
             if (from < until) {
                 parts.add(new TimestampSpan(from, until, piece.range().bytes(), piece.maxTimestampMs()));
             }
@@ -146,16 +164,16 @@ public final class OffloadedRecords implements OffloadedSpans {
     }
 
     private ObjectIndex index(TierObject object) {
-        return ObjectIndex.decode(object.getName(), bytes(object, ObjectRows.index(object)));
+        return ObjectIndex.decode(object.getName(), bytes(object, ObjectRows.index(object), Kind.INDEX));
     }
 
     private ObjectPiece piece(TierObject object, ObjectIndex index, int number) {
-        return new ObjectPiece(bytes(object, index.pieces().get(number).range()));
+        return new ObjectPiece(bytes(object, index.pieces().get(number).range(), Kind.PIECE));
     }
 
-    private ByteBuffer bytes(TierObject object, ObjectRange range) {
+    private ByteBuffer bytes(TierObject object, ObjectRange range, Kind kind) {
         try {
-            return cache.get(range);
+            return cache.get(range, kind);
         } catch (Refusal e) {
             if (e.reason() == ErrorReason.ERROR_REASON_DATA_DAMAGED) {
                 throw Refusal.of(

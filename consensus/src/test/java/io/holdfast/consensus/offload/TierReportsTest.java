@@ -286,6 +286,14 @@ class TierReportsTest {
     }
 
     @Test
+    void shouldReadABatchThatIsLargerThanItsMemory() throws IOException {
+        tier.append(5, 1_000_000);
+        tier.offload(64 << 20);
+
+        tier.assertEachOffsetOnceFrom(0, ALL);
+    }
+
+    @Test
     void shouldServeMoreReadersThanFitIntoItsMemory() throws IOException {
         for (int batch = 0; batch < 24; batch++) {
             tier.append(1, 900_000);

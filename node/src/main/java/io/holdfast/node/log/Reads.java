@@ -471,10 +471,7 @@ public final class Reads {
             int recordsMax,
             int bytesMax) {
         boolean isOffloaded = replica.log().isOffloaded(offset);
-        long end = isOffloaded
-                ? Math.min(
-                        until, replica.log().read(offset, until, BYTES_DEFAULT).nextOffset())
-                : until;
+        long end = isOffloaded ? Math.min(until, replica.tier().records().download(offset)) : until;
         RecordConversion.Decoded found = RecordConversion.collect(
                 receiver -> replica.subjects().read(selection, offset, end, receiver),
                 replica.group().group().partition(),

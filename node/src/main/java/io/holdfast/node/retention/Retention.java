@@ -192,7 +192,9 @@ public final class Retention implements AutoCloseable {
 
     /** Aborted records alone fill no partition: consumer groups move past them only with a later record. */
     private static boolean isFull(TopicConfig config, PartitionReplica replica) {
-        long from = Math.max(replica.log().firstOffset(), countedFrom(config, replica));
+        long first = Math.max(replica.log().firstOffset(), countedFrom(config, replica));
+        // Retention keeps the object that crosses the limit, so a partition that it counted for would stay full.
+        long from = config.getRejectWhenFull() ? first : replica.log().objectEnd(first);
         return config.getRetainBytes() > 0
                 && replica.log().bytesFrom(from) >= config.getRetainBytes()
                 && replica.log().recordsEnd(replica.highWatermark())

@@ -1,6 +1,7 @@
 package io.holdfast.node.queue.feed;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.TierRules;
 import io.holdfast.consensus.queue.QueuePolicy;
 import io.holdfast.internal.v1.ChangeInclusionRequest;
 import io.holdfast.internal.v1.ChangeInclusionResponse;
@@ -41,11 +42,14 @@ record InclusionChange(
                 .thenComposeAsync(
                         image -> {
                             GroupRow group = image.groups().get(request.getGroupId());
-                            return group != null && QueuePolicy.excludes(group.getConfig(), request.getPartition())
-                                    ? queues.seek(seek)
-                                            .thenCompose(ok -> submit(
-                                                    MetadataCommand.newBuilder().setIncludePartition(place())))
-                                    : CompletableFuture.completedFuture(null);
+                            if (group == null || !QueuePolicy.excludes(group.getConfig(), request.getPartition())) {
+                                return CompletableFuture.completedFuture(null);
+                            }
+                            TierRules.check(TierRules.ofNewGroup(
+                                    image, node.state().topic(group), group.getName(), seek.getTo()));
+                            return queues.seek(seek)
+                                    .thenCompose(ok ->
+                                            submit(MetadataCommand.newBuilder().setIncludePartition(place())));
                         },
                         node.executor());
     }
