@@ -15,7 +15,7 @@
     <dependency><groupId>com.fasterxml.jackson.datatype</groupId><artifactId>jackson-datatype-jsr310</artifactId></dependency>
     <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId></dependency>
 
-    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-storage</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-consensus</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
