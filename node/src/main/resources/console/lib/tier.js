@@ -1,3 +1,4 @@
+// @ts-check
 import { bytes, count } from './format.js';
 import { html, nothing } from './html.js';
 import { badge, table } from './table.js';
