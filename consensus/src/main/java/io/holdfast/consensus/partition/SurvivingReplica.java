@@ -128,6 +128,10 @@ public final class SurvivingReplica {
             // A follower can have acknowledged entries without knowing that they are committed.
             new LogWithoutGroup(group, machine.lastApplied(), last).forEachAfter(0, machine::apply);
             long end = machine.log().nextOffset();
+            // The replay can have trimmed these offsets, or moved them to the tier.
+            long start = machine.log().startOffset();
+            dropped.removeIf(range -> range.until() <= start);
+            dropped.replaceAll(range -> new OffsetRange(Math.max(start, range.from()), range.until()));
             if (last != Long.MAX_VALUE && end < survivor.getEndOffset()) {
                 dropped.add(new OffsetRange(end, survivor.getEndOffset()));
             }

@@ -107,16 +107,45 @@ public final class LogSalvage {
                 fresh.remove(OffsetRanges.within(removed, entry.baseOffset(), entry.nextOffset()));
                 keep(entry.baseOffset(), entry.nextOffset());
             }
+            // Without its newest segment, the log would take the damaged file for a later one, and cut it.
+            if (fresh == null && mayHaveUnappliedFrames(state)) {
+                fresh = Segment.create(directory, identity, name, appliedIndex, appliedIndex);
+            }
             if (fresh == null) {
                 return null;
             }
             fresh.complete();
+            copyUnappliedFrames(state, fresh);
             return fresh.state();
         } finally {
             if (fresh != null) {
                 fresh.close();
             }
         }
+    }
+
+    private boolean mayHaveUnappliedFrames(SegmentState state) {
+        return checkpoint.segments().stream().noneMatch(later -> later.id() > state.id() && later.indexEntries() > 0);
+    }
+
+    /** The Raft log has the entries after the checkpoint, but not always their records. It stops at the first frame that is not whole. */
+    private void copyUnappliedFrames(SegmentState state, Segment fresh) throws IOException {
+        Path file = file(state, Segment.DATA_SUFFIX);
+        long position = state.appliedBytes();
+        try {
+            while (true) {
+                FrameHeader header = FrameHeader.decode(read(file, position, FrameHeader.BYTES));
+                ByteBuffer payload = header == null ? null : read(file, position + FrameHeader.BYTES, header.length());
+                if (header == null || payload == null || Checksums.crc32c(payload.duplicate()) != header.payloadCrc()) {
+                    break;
+                }
+                fresh.write(header, payload, WriteBuffers.NONE);
+                position += FrameHeader.BYTES + header.length();
+            }
+        } catch (DamagedLogException end) {
+            // The log's recovery notices if a frame is missing that it needs.
+        }
+        fresh.force();
     }
 
     /** Null if they are damaged. */

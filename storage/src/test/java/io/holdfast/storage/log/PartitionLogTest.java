@@ -921,4 +921,47 @@ class PartitionLogTest {
         Files.newByteChannel(last, StandardOpenOption.READ).close();
         return last;
     }
+
+    @Test
+    void shouldSalvageTheFramesAfterTheCheckpointWithTheirDamagedSegment() throws Exception {
+        PartitionLog log = open(LogCheckpoint.EMPTY);
+        fill(log, 1, 2);
+        LogCheckpoint checkpoint = checkpoint(log);
+        FrameId unapplied = new FrameId(3, 1);
+        log.writeAhead(unapplied, Batches.of("later"));
+        log.flush();
+        log.close();
+        try (FileChannel file = FileChannel.open(lastSegment(), StandardOpenOption.WRITE)) {
+            file.write(
+                    ByteBuffer.wrap(new byte[] {-1}),
+                    checkpoint.segments().get(0).appliedBytes() - 2);
+        }
+
+        LogSalvage.Result salvaged = new LogSalvage(directory.resolve("log"), IDENTITY, checkpoint, 2).run();
+
+        assertThat(salvaged.lost()).containsExactly(new OffsetRange(1, 2));
+        PartitionLog again = open(salvaged.checkpoint(), unapplied);
+        again.apply(unapplied, 30, List.of(Batches.whole(Batches.of("later"))));
+        append(again, 4, "new");
+        assertThat(Batches.readAll(again, 700)).containsExactly("0=record 1", "2=later", "3=new");
+    }
+
+    @Test
+    void shouldLeaveALinkToASalvagedSegmentUnchanged() throws Exception {
+        PartitionLog log = open(LogCheckpoint.EMPTY);
+        fill(log, 1, 2);
+        LogCheckpoint checkpoint = checkpoint(log);
+        log.close();
+        Path kept = Files.createLink(directory.resolve("kept"), lastSegment());
+        byte[] before = Files.readAllBytes(kept);
+        Files.delete(files(".index").get(0));
+
+        PartitionLog again = open(new LogSalvage(directory.resolve("log"), IDENTITY, checkpoint, 2)
+                .run()
+                .checkpoint());
+        append(again, 3, "new");
+
+        assertThat(Batches.readAll(again, 700)).containsExactly("2=new");
+        assertThat(kept).hasBinaryContent(before);
+    }
 }
