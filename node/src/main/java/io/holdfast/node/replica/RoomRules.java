@@ -117,8 +117,10 @@ public final class RoomRules implements DiskRoom {
     }
 
     private boolean hasMajorityWithRoom(GroupId group, List<Integer> members) {
+        Set<Integer> stopped = state.damaged().stoppedNodes(group);
         long withRoom = members.stream()
-                .filter(node -> !state.isDown(node) && !state.space().lacksRoom(node, group))
+                .filter(node -> !state.isDownOrSick(node) && !stopped.contains(node))
+                .filter(node -> !state.space().lacksRoom(node, group))
                 .count();
         return 2 * withRoom > members.size();
     }

@@ -57,6 +57,15 @@ class RoomRulesTest {
     }
 
     @Test
+    void shouldNotCountOnAReplicaThatDamageHasStopped() {
+        free(1, 319);
+        state.damaged().reported(2, Set.of(group), Set.of(group));
+
+        assertThat(rules.takesEntries(group, () -> true)).isTrue();
+        assertThatThrownBy(() -> rules.checkRecords(group)).hasMessageContaining("free space on node 1");
+    }
+
+    @Test
     void shouldKeepTheLastBytes() {
         free(2, 319);
         free(1, 79);
