@@ -4,6 +4,7 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.metadata.Recoveries;
+import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend;
@@ -100,7 +101,7 @@ public final class ReplicaWrites {
         GroupId id = replica.group().group();
         TopicRow topic = topics.apply(id.topicId());
         if (topic != null
-                && topic.getReplicas() > 1
+                && (topic.getReplicas() > 1 || TopicRole.SHARD.isOf(topic)) // a shard grows with its cluster
                 && id.partition() < topic.getAssignmentsCount()
                 && Recoveries.isLossless(topic.getAssignments(id.partition()))
                 && replica.group().members().size() == 1) {

@@ -2,6 +2,7 @@ package io.holdfast.node.placement;
 
 import io.holdfast.consensus.metadata.ClusterNodes;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.NodeRow;
@@ -94,7 +95,8 @@ public final class ClusterPlans {
         int active = (int) image.nodes().keySet().stream()
                 .filter(node -> image.clusterNodes().state(node) == NodeState.NODE_STATE_ACTIVE)
                 .count();
-        int odd = active % 2 == 0 ? active - 1 : active;
+        // A shard that has recovered by itself had all its replicas, and takes no writes with one.
+        int odd = Recoveries.isLossless(assignment) ? SYSTEM_REPLICAS : active % 2 == 0 ? active - 1 : active;
         return Math.max(
                 Math.max(topic.getReplicas(), assignment.getReplicaNodesCount()), Math.min(SYSTEM_REPLICAS, odd));
     }

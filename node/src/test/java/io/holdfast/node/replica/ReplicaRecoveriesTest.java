@@ -22,6 +22,7 @@ import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.internal.v1.PartitionToRecover;
 import io.holdfast.internal.v1.ReportSurvivorCommand;
 import io.holdfast.internal.v1.Survivor;
+import io.holdfast.node.metadata.SystemTopics;
 import io.holdfast.record.Compression;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatchBuilder;
@@ -55,13 +56,17 @@ class ReplicaRecoveriesTest {
 
     /** The replica has a small and a large record. */
     private void start(PartitionEngine formedWith) throws Exception {
+        start(formedWith, "orders");
+    }
+
+    private void start(PartitionEngine formedWith, String topic) throws Exception {
         engine = formedWith;
         metadata = new MetadataLog(engine);
         node = new MovingNode(folder, engine);
         metadata.register(node.identity.self());
-        group = metadata.create("orders", 1, 1).get(0);
+        group = metadata.create(topic, 1, 1).get(0);
         node.state.publish(metadata.image());
-        node.replicas.add(metadata.image(), metadata.image().topic("orders"), 0);
+        node.replicas.add(metadata.image(), metadata.image().topic(topic), 0);
         append(10);
         append(PayloadStore.WRITTEN_ONCE_BYTES_MIN);
     }
@@ -212,6 +217,19 @@ class ReplicaRecoveriesTest {
 
         assertOffsetsAfterAnAppend(SKIP);
         assertThat(node.state.damaged().here()).isEmpty();
+    }
+
+    @Test
+    void shouldAcknowledgeNothingOnTheOnlyCopyOfAShardAfterALosslessRecovery() throws Exception {
+        start(PARTITION_ENGINE_SHARED, SystemTopics.SESSIONS);
+        apply(MetadataCommand.newBuilder()
+                .setBeginRecovery(BeginRecoveryCommand.newBuilder()
+                        .setSkip(Recoveries.LOSSLESS)
+                        .addPartitions(PartitionToRecover.newBuilder().setName(MetadataLog.name(group)))));
+        sealAndReport();
+        continueAlone();
+
+        assertThatThrownBy(() -> append(10)).hasMessageContaining("its only intact replica is being copied");
     }
 
     private long begin(PartitionToRecover.Builder partition) {
