@@ -359,7 +359,9 @@ final class AccessTable {
         put(TierServiceGrpc.getGetTierMethod(), cluster(ACTION_DESCRIBE));
         // The store gets the records of all topics.
         put(TierServiceGrpc.getSetTierMethod(), cluster(ACTION_ALTER));
-        put(TierServiceGrpc.getAdoptTierMethod(), cluster(ACTION_OPERATE));
+        put(
+                TierServiceGrpc.getAdoptTierMethod(),
+                one -> List.of(Need.cluster(ACTION_OPERATE), Need.cluster(ACTION_ALTER)));
         put(MetricServiceGrpc.getGetMetricHistoryMethod(), cluster(ACTION_DESCRIBE));
         put(MetricServiceGrpc.getGetBacklogHistoryMethod(), one -> seeing(one.getTopic(), one.getGroup()));
         put(MetricServiceGrpc.getListBacklogsMethod(), showsOnlyWhatTheCallerMaySee());
