@@ -58,6 +58,7 @@ class ConsumeRewindIT extends HealthyCluster {
         long assignments;
         long answered;
         long taken;
+        long committed;
 
         Member(String name) {
             requests = RecordServiceGrpc.newStub(cluster.channel(1)).consume(this);
@@ -111,6 +112,7 @@ class ConsumeRewindIT extends HealthyCluster {
                             .map(TopicPartition::getPartition)
                             .toList();
                 }
+                committed = Math.max(committed, response.getCommitted());
                 if (response.hasRewound()) {
                     rewound = response.getRewound();
                 } else if (rewound != null) {
@@ -287,5 +289,17 @@ class ConsumeRewindIT extends HealthyCluster {
         member.send(Rewind.newBuilder().setKept(1));
 
         assertThatThrownBy(() -> member.await(() -> false)).hasMessageContaining("keep 0 to 0 records");
+    }
+
+    @Test
+    void shouldCountRecordsFromBeforeASeekAsCommitted() {
+        fill("superseded", 1);
+        Member member = new Member("superseded");
+        member.take();
+
+        member.rewind(seekTo("superseded", EACH));
+        member.acknowledge();
+
+        member.await(() -> member.committed == 1);
     }
 }

@@ -200,8 +200,15 @@ final class StreamMember {
     }
 
     private void commit() {
-        List<OffsetCommit> offsets = isCommitting || isRewinding || isLeaving ? List.of() : uncommitted();
+        if (isCommitting || isRewinding || isLeaving) {
+            return;
+        }
+        List<OffsetCommit> offsets = uncommitted();
         if (offsets.isEmpty()) {
+            if (window.processed() > committed) { // a seek has superseded these records
+                committed = window.processed();
+                sendCommitted();
+            }
             return;
         }
         isCommitting = true;
