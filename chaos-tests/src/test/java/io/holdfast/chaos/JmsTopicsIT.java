@@ -22,6 +22,7 @@ import java.lang.annotation.Target;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import org.apache.activemq.ActiveMQMessageConsumer;
 import org.apache.activemq.ActiveMQSession;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
@@ -251,6 +252,24 @@ class JmsTopicsIT extends JmsServers {
 
         assertThat(texts(slow, 30)).map(String::trim).containsExactly(numbered(30));
         sends.get();
+    }
+
+    /** Its client acknowledges each message twice: when the program gets it, and at the commit. */
+    @Test
+    void shouldKeepToThePrefetchOfATransactedSubscriber() throws Exception {
+        Target target = new Target(JmsLibrary.OPENWIRE, true);
+        Session session = target.connect("?jms.prefetchPolicy.all=1").createSession(Session.SESSION_TRANSACTED);
+        Topic topic = session.createTopic(newName());
+        ActiveMQMessageConsumer subscriber = (ActiveMQMessageConsumer) session.createConsumer(topic);
+        send(target.session(), topic, numbered(60));
+
+        for (int i = 0; i < 20; i++) {
+            next(subscriber);
+            RunningCluster.await("the next message", RunningCluster.PATIENCE, () -> subscriber.getMessageSize() > 0);
+            session.commit();
+        }
+
+        assertThat(subscriber.getMessageSize()).isOne();
     }
 
     /** Such a client acknowledges only after half of its prefetch, which is more than the queue has room for. */

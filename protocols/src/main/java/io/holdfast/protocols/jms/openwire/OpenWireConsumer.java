@@ -1,8 +1,6 @@
 package io.holdfast.protocols.jms.openwire;
 
 import com.google.common.hash.Hashing;
-import com.google.common.math.IntMath;
-import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
@@ -46,6 +44,9 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
     private static final long PULL_MS_MAX = TimeUnit.DAYS.toMillis(365);
     private static final String POLICY = "RedeliveryPolicy";
 
+    /** No queue limits the sequences of settled messages. ActiveMQ's client has a prefetch below this. */
+    private static final int REMEMBERED_MAX = 1 << 15;
+
     /** @param id the hash of the message's id */
     private record Sent(long id, JmsDelivery delivery) {}
 
@@ -72,9 +73,6 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
 
     /** The sequences that count for the prefetch. Any acknowledgement frees one, also one that settles nothing. */
     private final NavigableSet<Long> prefetched = new TreeSet<>();
-
-    /** Instead of {@link #prefetched}, if messages are settled at once. */
-    private int unacknowledged;
 
     private int prefetch;
     private long count;
@@ -131,7 +129,7 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
     }
 
     private void updateCredit() {
-        consumer.setCredit(prefetch > 0 ? prefetch - prefetched.size() - unacknowledged : pull.isDone() ? 0 : 1);
+        consumer.setCredit(prefetch > 0 ? prefetch - prefetched.size() : pull.isDone() ? 0 : 1);
     }
 
     /** @param timeoutMs 0 for none; negative not to wait */
@@ -177,10 +175,9 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
         dispatch.setMessage(out.message());
         dispatch.setRedeliveryCounter(delivery.redeliveries());
         output.connection.output().delivery(output.codec.write(dispatch, out.body()));
-        if (isSettledAtOnce) {
-            unacknowledged = IntMath.saturatedAdd(unacknowledged, 1);
-        } else {
-            prefetched.add(sequence);
+        prefetched.add(sequence);
+        if (isSettledAtOnce && prefetched.size() > REMEMBERED_MAX) {
+            prefetched.pollFirst();
         }
         if (isBrowser || isSettledAtOnce) {
             delivery.settle(Verdict.ACCEPT);
@@ -201,12 +198,7 @@ final class OpenWireConsumer implements JmsConsumer.Sink {
 
     /** Returns false if this consumer does not hold the messages. */
     boolean acknowledge(MessageAck ack, @Nullable JmsTransaction transaction) {
-        if (isSettledAtOnce) {
-            unacknowledged -= Ints.constrainToRange(ack.getMessageCount(), 0, unacknowledged);
-            updateCredit();
-            return true;
-        }
-        if (isBrowser) {
+        if (isBrowser || isSettledAtOnce) {
             prefetched
                     .headSet(ack.getLastMessageId().getBrokerSequenceId(), true)
                     .clear();
