@@ -360,6 +360,16 @@ class PulsarSubscriptionsIT {
     }
 
     @Test
+    void shouldGiveASoughtBatchToKeySharedAsSingleMessages() throws Exception {
+        List<MessageId> ids = sendBatch("a", "b", "c");
+        try (Consumer<String> consumer = consumer(SubscriptionType.Key_Shared).subscribe()) {
+            consumer.seek(ids.get(1));
+
+            expect(consumer, "b", "c"); // the client drops the message with the offset of the id
+        }
+    }
+
+    @Test
     void shouldGiveNoBatchToAConsumerWithoutAQueue() throws Exception {
         try (Consumer<String> consumer =
                 consumer(SubscriptionType.Exclusive).receiverQueueSize(0).subscribe()) {

@@ -257,7 +257,8 @@ final class DurableSource implements MessageSource, MessageReceiver {
     public CompletableFuture<?> seek(Start to, boolean mayMeanBatch) {
         HashCode key = seekKey();
         return afterAcknowledgements().thenCompose(ok -> subscription.seek(to)).thenAccept(isExact -> {
-            if (isExact && mayMeanBatch) {
+            // A whole batch would have the keys of other consumers.
+            if (isExact && mayMeanBatch && order != QueueOrder.QUEUE_ORDER_STICKY) {
                 consumer.session().gateway().readers.rememberSeek(key, to);
             }
         });

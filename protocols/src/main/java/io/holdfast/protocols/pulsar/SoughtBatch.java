@@ -38,6 +38,7 @@ final class SoughtBatch {
     private int size;
     private long bytes;
     private boolean isSent;
+    private boolean wasEverSent;
 
     /** It has no messages yet. */
     SoughtBatch(PulsarConsumer consumer) {
@@ -103,6 +104,7 @@ final class SoughtBatch {
                 command.getMessage().addAckSet(word);
             }
             isSent = consumer.takesBatches() && consumer.deliverBatch(command, records);
+            wasEverSent |= isSent;
             if (!isSent) {
                 close();
             }
@@ -118,9 +120,9 @@ final class SoughtBatch {
         return has(offset) && !unacknowledged.get((int) (offset - first));
     }
 
-    /** Whether the client means this batch with the id. */
+    /** Whether the client means this batch with the id. Before it has got the batch, the id is that of the first message alone. */
     boolean isNamedBy(MessageIdData id) {
-        return !records.isEmpty() && id.getLedgerId() == consumer.topicId() && id.getEntryId() == first;
+        return wasEverSent && !records.isEmpty() && id.getLedgerId() == consumer.topicId() && id.getEntryId() == first;
     }
 
     /** Returns the offsets that the acknowledgement covers. Its {@code ack_set} has the indexes that it leaves out. */
