@@ -163,6 +163,8 @@ class SchemaCommandsTest {
                         "id;day\n1.234;2024-02-01\n1,2E+15;2024-02-01\n1;01/02/2024\n1;45323\nx;2024-02-01",
                         produce))
                 .contains("5 records failed", "can be 1.234 or 1234", "with all digits", "01/02/2024", "45323");
+        assertThat(error(1, "id\tday\n7,5\t1.2.2024\n12.000\t1.2.2024", produce))
+                .contains("can be 12.000 or 12000");
         output("id;day\n1.234;1.2.2024", produce + " --decimal-mark comma");
 
         assertThat(output("", "consume cells -o json --decode"))

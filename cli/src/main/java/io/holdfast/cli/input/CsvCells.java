@@ -11,6 +11,7 @@ import io.holdfast.node.schema.format.FieldKind;
 import io.holdfast.node.schema.format.JsonText;
 import io.holdfast.node.schema.format.SchemaException;
 import java.math.BigDecimal;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -23,13 +24,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param mark null if the user has named none
  * @param separator of the columns. Spreadsheets take the semicolon where the comma is the decimal mark
+ * @param columnsWithComma those in which an earlier cell had a decimal comma
  */
-record CsvCells(@Nullable DecimalMark mark, char separator) {
+record CsvCells(@Nullable DecimalMark mark, char separator, Set<String> columnsWithComma) {
     private static final Pattern WITH_POINT = number(".", ",");
     private static final Pattern WITH_COMMA = number(",", ".");
     private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
     private static final Pattern DAY_FIRST = Pattern.compile("(?<d>\\d\\d?)\\.(?<m>\\d\\d?)\\.(?<y>\\d{4})");
     private static final Pattern YEAR_FIRST = Pattern.compile("(?<y>\\d{4})[-/.](?<m>\\d\\d?)[-/.](?<d>\\d\\d?)");
+
+    CsvCells(@Nullable DecimalMark mark, char separator) {
+        this(mark, separator, new HashSet<>());
+    }
 
     private static Pattern number(String mark, String otherMark) {
         String grouped = "[1-9]\\d{0,2}(?<group>[" + otherMark + "'’\\h])\\d{3}(?:\\k<group>\\d{3}){0,30}";
@@ -65,10 +71,13 @@ record CsvCells(@Nullable DecimalMark mark, char separator) {
         }
         Optional<String> point = mark == DecimalMark.comma ? Optional.empty() : plain(WITH_POINT, text);
         Optional<String> comma = mark == DecimalMark.point ? Optional.empty() : plain(WITH_COMMA, text);
+        if (point.isEmpty() && comma.isPresent()) {
+            columnsWithComma.add(column);
+        }
         if (point.isPresent()
                 && comma.isPresent()
                 && !point.equals(comma)
-                && (separator == ';' || text.contains(","))) {
+                && (separator == ';' || text.contains(",") || columnsWithComma.contains(column))) {
             throw new IllegalArgumentException("give --decimal-mark point or comma: '" + text + "' in column '" + column
                     + "' can be " + point.get() + " or " + comma.get());
         }
