@@ -261,6 +261,68 @@ class UserCopiesIT {
         assertUnknown(second, Credentials.apiKey(key));
     }
 
+    @Test
+    void shouldLeaveRestoredUsersAloneWhenItPromotesATopic() throws Exception {
+        first.run(0, "backup create " + folder.resolve("backup"));
+        second.run(0, "backup restore " + folder.resolve("backup"));
+        second.client().security().deleteUser("intern");
+        first.client().topics().create("later", 1, 1);
+
+        second.run(0, "mirror promote --quiet-time 1ms" + first.from() + " " + mirrored("later"));
+
+        assertThat(second.names()).doesNotContain("intern");
+        first.client().security().deleteUser("robot");
+        first.client().topics().create("last", 1, 1);
+        try (AutoCloseable mirror =
+                second.site.mirror("--users" + first.from() + " --certificates " + second.login + " last")) {
+            await(
+                    "a mirror that is asked for the users",
+                    PATIENCE,
+                    () -> !second.names().contains("robot"));
+        }
+    }
+
+    private String mirrored(String topic) throws Exception {
+        try (AutoCloseable mirror =
+                second.site.mirror(first.from().trim() + " --certificates " + second.login + " " + topic)) {
+            await("the mirror", PATIENCE, () -> second.run(0, "topic list").contains(topic));
+        }
+        return topic;
+    }
+
+    @Test
+    void shouldKeepTheSecretsOfTheFormerSourceThatItsCopyNeverHad() throws Exception {
+        try (AutoCloseable mirror = second.mirror(first, "--users")) {
+            await("the users", PATIENCE, () -> second.names().equals(first.names()));
+        }
+        Path certificates = first.site.cluster().certificates();
+        CommandLineRun.run(0, "certificate", "create", "--out", certificates.toString(), "--user", "reader");
+        apply(
+                first,
+                0,
+                "users:\n  reader:\n    permissions: [describe cluster, alter topic *, consume topic *, describe topic *, describe group * *]");
+        second.run(
+                1,
+                "mirror promote --quiet-time 1ms --timeout 5s --from " + first.site.address() + " --from-certificates "
+                        + certificates.resolve("reader") + " *");
+        assertPublishesOnlyOrders(first, token()); // a login that cannot read the users has demoted nothing
+        second.run(0, "mirror promote --quiet-time 1ms" + first.from() + " *");
+        second.client().security().updateUser("billing", user -> user.password("another password"));
+
+        try (AutoCloseable mirror = first.mirror(second, "--users --secrets")) {
+            await(
+                    "the way back",
+                    PATIENCE,
+                    () -> Grantees.read(first.client(), false).values().stream()
+                            .allMatch(
+                                    one -> !one.source().isEmpty() || one.name().equals("admin")));
+        }
+        first.run(0, "mirror promote --quiet-time 1ms" + second.from() + " *");
+
+        assertPublishesOnlyOrders(first, Credentials.password("billing", "another password"));
+        assertPublishesOnlyOrders(first, Credentials.apiKey(key));
+    }
+
     private static long apiKeys(Site site) {
         return site.client().security().users().stream()
                 .mapToLong(user -> user.apiKeys().size())

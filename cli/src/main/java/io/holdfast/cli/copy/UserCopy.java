@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * its own administrators. Only a live original deletes some.
  */
 public final class UserCopy {
+    /** Before the id of the source, in the copies of a restore. Only a mirror that is asked for users follows their originals. */
+    private static final String RESTORED = "backup:";
+
     private final HoldfastClient target;
     private final String targetId;
     private final OriginalUsers original;
@@ -87,12 +90,20 @@ public final class UserCopy {
     }
 
     private boolean isCopy(Grantee here) {
-        return here.source().equals(original.cluster());
+        return clusterOf(here).equals(original.cluster());
+    }
+
+    private static String clusterOf(Grantee grantee) {
+        return grantee.source().startsWith(RESTORED) ? grantee.source().substring(RESTORED.length()) : grantee.source();
+    }
+
+    private String mark() {
+        return (isLive ? "" : RESTORED) + original.cluster();
     }
 
     /** After a promotion, the former source follows its copy. */
     private boolean cameFromTarget(Grantee there) {
-        return isLive && there.source().equals(targetId);
+        return isLive && clusterOf(there).equals(targetId);
     }
 
     /** A login at the target can create such a user before the copy does. */
@@ -115,7 +126,7 @@ public final class UserCopy {
     private Grantee copy(Grantee there, @Nullable Grantee here) {
         Account from = there.account();
         if (from == null) {
-            return new Grantee(there.name(), there.permissions(), null, original.cluster());
+            return new Grantee(there.name(), there.permissions(), null, mark());
         }
         Account to = account(here);
         boolean hasNewerToken = here != null
@@ -130,9 +141,14 @@ public final class UserCopy {
                         from.limits(),
                         from.issuer(),
                         ofRoles.tokenIssued(),
-                        secrets(from, to.secrets()),
+                        cameFromTarget(there) && neverHadSecrets(from) ? to.secrets() : secrets(from, to.secrets()),
                         to.version()),
-                original.cluster());
+                mark());
+    }
+
+    /** Then the former source has the only ones. */
+    private static boolean neverHadSecrets(Account copy) {
+        return copy.secrets().id().isEmpty() && !copy.secrets().areCopied();
     }
 
     /** Copied secrets that no longer follow their original are removed, because it may revoke them. */

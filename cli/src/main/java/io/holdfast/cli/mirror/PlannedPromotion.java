@@ -35,6 +35,7 @@ final class PlannedPromotion implements AutoCloseable {
     private final TopicChoice choice;
     private final Waits waits;
     private final Notes notes = new Notes();
+    private final UserChoice users;
     private final MirrorRun run;
     private final SourceState state;
     private final Set<String> demoted = new TreeSet<>();
@@ -59,7 +60,7 @@ final class PlannedPromotion implements AutoCloseable {
         this.source = source;
         this.choice = choice;
         this.waits = waits;
-        UserChoice users = UserChoice.asCopied(source, client);
+        users = UserChoice.asCopied(source, client);
         run = new MirrorRun(client, source, choice, 0, users, notes);
         run.setPromoting();
         state = new SourceState(client, source, choice, notes, users);
@@ -69,6 +70,7 @@ final class PlannedPromotion implements AutoCloseable {
         TargetLevel.checkServed(client);
         choice.in(client); // reports a wrong name
         choice.checkMatched(source.describe(choice, notes).names(), "the source");
+        users.checkPossible(source, client); // before both sides are read-only
         await(this::beforeDemotion);
         await(this::beforeFence);
         followers().forEach(both -> client.mirrors().beginPromotion(both.to().status(), 0));

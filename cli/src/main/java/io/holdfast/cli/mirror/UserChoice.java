@@ -30,9 +30,8 @@ enum UserChoice {
             throw new IllegalArgumentException(
                     "leave out --users, and write them into a file for holdfast apply: a mirror copies only those of Holdfast");
         }
-        if (secrets && !(other.security().isEncrypted() && target.security().isEncrypted())) {
-            throw new IllegalArgumentException(
-                    "give certificates for both clusters: secrets are copied only over encrypted connections");
+        if (secrets) {
+            checkEncrypted(other, target);
         }
         if (TargetLevel.isBelow(target, FeatureLevel.FIFTH, false)) {
             throw new IllegalArgumentException(
@@ -40,6 +39,24 @@ enum UserChoice {
                             + FeatureLevel.FIFTH);
         }
         return secrets ? WITH_SECRETS : WITHOUT_SECRETS;
+    }
+
+    private static void checkEncrypted(HoldfastClient source, HoldfastClient target) {
+        if (!source.security().isEncrypted() || !target.security().isEncrypted()) {
+            throw new IllegalArgumentException(
+                    "give certificates for both clusters: secrets are copied only over encrypted connections");
+        }
+    }
+
+    /** Fails now if a later copy would be refused. */
+    void checkPossible(MirrorSource source, HoldfastClient target) {
+        HoldfastClient other = source.client();
+        if (other != null && this != NONE) {
+            if (this == WITH_SECRETS) {
+                checkEncrypted(other, target);
+            }
+            Grantees.read(other, this == WITH_SECRETS);
+        }
     }
 
     /** What the target has got from this source so far, as far as the caller may see. */
