@@ -196,7 +196,7 @@ public final class Producer implements AutoCloseable {
             return;
         }
         if (!identity.isKnown()) {
-            within(wait, identity::open);
+            open(wait);
         }
         synchronized (lock) {
             memory.awaitRoomFor(bytes, wait);
@@ -213,6 +213,18 @@ public final class Producer implements AutoCloseable {
         // The topic was deleted, or created again, since the producer or this call looked at the routes.
         watch.onRoutes();
         queue(record, callback, transaction, wait);
+    }
+
+    private void open(Duration wait) {
+        try {
+            within(wait, identity::open);
+        } catch (HoldfastException e) {
+            if (e.isRetryable()) {
+                identity.openInBackground(); // each caller may wait too briefly for an answer
+            }
+            throw new HoldfastException(
+                    e.reason(), WriteOutcome.NOT_APPLIED, String.valueOf(e.getMessage()), e.retryAfter(), e.details());
+        }
     }
 
     private void checkNotClosed() {

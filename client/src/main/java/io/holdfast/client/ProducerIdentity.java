@@ -3,6 +3,7 @@ package io.holdfast.client;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.OpenProducerRequest;
 import io.holdfast.v1.OpenProducerResponse;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ final class ProducerIdentity {
     private final ProducerSettings settings;
     private final UnaryCalls calls;
     private final Object lock;
+    private final AtomicBoolean isOpening = new AtomicBoolean();
     private long id;
     private int epoch;
     private @Nullable HoldfastException end;
@@ -47,6 +49,25 @@ final class ProducerIdentity {
                 epoch = opened.getEpoch();
             }
             known = true;
+        }
+    }
+
+    /** Needs no lock. The next call of {@link #open} reports a failure that lasts. */
+    void openInBackground() {
+        if (isOpening.compareAndSet(false, true)) {
+            Thread thread = new Thread(
+                    () -> {
+                        try {
+                            open();
+                        } catch (HoldfastException e) {
+                            // The next record tries again.
+                        } finally {
+                            isOpening.set(false);
+                        }
+                    },
+                    "holdfast-producer-open");
+            thread.setDaemon(true);
+            thread.start();
         }
     }
 

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * unless the reason is PRODUCER_FENCED.
  */
 public final class Transaction implements AutoCloseable {
+    private static final Duration ABORT_TIME_MAX = Duration.ofSeconds(1);
+
     private final Producer producer;
     /** Also the lock of the fields below. */
     private final ProducerTransactions all;
@@ -153,12 +155,12 @@ public final class Transaction implements AutoCloseable {
         commit(Timeouts.FOR_EVER);
     }
 
-    /** The same as {@link #commit()}, but it waits for at most this time. If the records are not stored by then, it aborts. */
+    /** The same as {@link #commit()}, but it waits for at most this time. If the records are not stored shortly before its end, it aborts. */
     public void commit(Duration timeout) {
         long deadline = Timeouts.deadline(timeout);
         synchronized (all) {
             if (state == State.OPEN) {
-                prepare(deadline);
+                prepare(deadline, Timeouts.min(Timeouts.left(deadline).dividedBy(10), ABORT_TIME_MAX));
             }
             producer.within(Timeouts.left(deadline), this::resolve);
             if (failure != null) {
@@ -167,10 +169,11 @@ public final class Transaction implements AutoCloseable {
         }
     }
 
-    private void prepare(long deadline) {
+    /** @param forAbort without it, readers of committed records would wait for the timeout of the transaction */
+    private void prepare(long deadline, Duration forAbort) {
         sends.end();
         try {
-            producer.flush(sends, deadline);
+            producer.flush(sends, deadline - forAbort.toNanos());
         } catch (HoldfastException cause) {
             aborted(because(cause));
             try {

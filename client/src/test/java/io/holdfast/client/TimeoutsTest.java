@@ -2,6 +2,7 @@ package io.holdfast.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.holdfast.v1.BatchStored;
 import io.holdfast.v1.PublishStreamResponse;
@@ -70,6 +71,40 @@ class TimeoutsTest {
         assertFails(() -> transaction.commit(SHORT), ErrorReason.DEADLINE_EXPIRED);
 
         producer.beginTransaction().commit();
+    }
+
+    @Test
+    void shouldTakeRecordsFromACallerThatNeverWaits() throws InterruptedException {
+        Producer producer = client.newProducer(PATIENT);
+        assertThat(producer.recordBytesMax("t")).isPositive();
+        HoldfastException refusal;
+
+        do {
+            refusal = catchThrowableOfType(HoldfastException.class, () -> producer.send(RECORD, Duration.ZERO));
+            assertThat(refusal == null || refusal.outcome() == WriteOutcome.NOT_APPLIED)
+                    .isTrue();
+            Thread.sleep(10);
+        } while (refusal != null);
+    }
+
+    @Test
+    void shouldTellTheClusterOfTheAbortOfALateTransaction() {
+        Producer producer = client.newTransactionalProducer(
+                TransactionSettings.of("id"),
+                ProducerSettings.builder().deliveryTimeout(HOUR).build());
+        int before;
+        Duration timeout = Duration.ofMillis(250);
+
+        do { // a slow machine needs more time
+            Duration longer = timeout = timeout.multipliedBy(2);
+            assertThat(longer).isLessThan(Duration.ofMinutes(1));
+            Transaction transaction = producer.beginTransaction();
+            transaction.send(RECORD);
+            before = node.coordinator.calls.size();
+            assertFails(() -> transaction.commit(longer), ErrorReason.DEADLINE_EXPIRED);
+        } while (node.coordinator.calls.size() == before);
+
+        assertThat(node.coordinator.calls.get(before)).startsWith("abort");
     }
 
     @Test
