@@ -4,6 +4,7 @@ package holdfastavro
 import (
 	"context"
 	"encoding/binary"
+	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -16,8 +17,9 @@ import (
 
 // Serializer writes values of one schema. Goroutines can share it.
 type Serializer struct {
-	id    uint32
-	codec *goavro.Codec
+	id     uint32
+	codec  *goavro.Codec
+	isBare bool
 }
 
 // NewSerializer registers the schema under a subject, such as TOPIC-value or TOPIC-key.
@@ -30,12 +32,29 @@ func NewSerializer(ctx context.Context, client *holdfast.Client, subject, schema
 	if err != nil {
 		return nil, err
 	}
-	return &Serializer{version.Id, codec}, nil
+	return &Serializer{version.Id, codec, isBare(schema)}, nil
 }
 
 // Serialize fails if the value does not match the schema. A record of Avro is a map[string]any.
 func (s *Serializer) Serialize(value any) ([]byte, error) {
-	return s.codec.BinaryFromNative(registry.Frame(s.id), value)
+	data, err := s.codec.BinaryFromNative(nil, value)
+	if err != nil {
+		return nil, err
+	} else if s.isBare {
+		_, size := binary.Varint(data)
+		data = data[size:]
+	}
+	return append(registry.Frame(s.id), data...), nil
+}
+
+// isBare tells whether the whole value is bytes, which Confluent writes without their length.
+func isBare(schema string) bool {
+	var parsed any
+	_ = json.Unmarshal([]byte(schema), &parsed) // goavro reports an invalid schema
+	if object, isObject := parsed.(map[string]any); isObject {
+		parsed = object["type"]
+	}
+	return parsed == "bytes"
 }
 
 // Deserializer reads each value with the schema that it was written with. Goroutines can share it.
@@ -73,8 +92,13 @@ func parse(schema *pb.GetSchemaResponse) (decoder, error) {
 	}
 	codec, err := goavro.NewCodec(fmt.Sprintf(`{"type": "record", "name": "HoldfastValue", "fields": [%s{"name": "value", "type": %s}]}`,
 		&fields, schema.Schema.Definition.Text))
+	lacksLength := isBare(schema.Schema.Definition.Text)
 	return func(data []byte) (any, []byte, error) {
-		wrapper, rest, err := codec.NativeFromBinary(append(append([]byte(nil), emptyArrays...), data...))
+		prefix := append([]byte(nil), emptyArrays...)
+		if lacksLength {
+			prefix = binary.AppendVarint(prefix, int64(len(data)))
+		}
+		wrapper, rest, err := codec.NativeFromBinary(append(prefix, data...))
 		if err != nil {
 			return nil, nil, err
 		}

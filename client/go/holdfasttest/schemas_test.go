@@ -37,6 +37,8 @@ func testAvro(t *testing.T, node *holdfasttest.Node) {
 		References: []*pb.SchemaReference{{Name: "Sale", Subject: "avro-value"}}}))
 	expect(t, must(deserializer.Deserialize(background, append(registry.Frame(refund.Id), 6))), "map[sale:map[id:3]]")
 	expect(t, holdfastjson.NewDeserializer(node.Client).Deserialize(background, encoded, new(any)) != nil, "true")
+	bare := must(must(holdfastavro.NewSerializer(background, node.Client, "bytes-value", `"bytes"`)).Serialize([]byte{1, 2}))
+	expect(t, []any{bare[5:], must(deserializer.Deserialize(background, bare))}, "[[1 2] [1 2]]")
 }
 
 func testJSON(t *testing.T, node *holdfasttest.Node) {

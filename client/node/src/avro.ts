@@ -17,12 +17,14 @@ export class AvroSerializer<Value = unknown> extends Serializer<Value> {
     const [writer, own] = [parse(written), await this.ownSchema()];
     const reader = own ? parse(own) : writer;
     const resolver = reader.createResolver(writer);
+    // Confluent writes no length if the whole value is bytes.
+    const isBare = writer.typeName === 'bytes';
     return {
       encode(value) {
         writer.isValid(value, { noUndeclaredFields: true, errorHook: (path, _, type) => refuse(path, type) });
-        return writer.toBuffer(value);
+        return isBare ? value as Buffer : writer.toBuffer(value);
       },
-      decode: (bytes) => reader.fromBuffer(bytes, resolver) as unknown,
+      decode: (bytes) => reader.fromBuffer(isBare ? writer.toBuffer(bytes) : bytes, resolver) as unknown,
     };
   }
 }

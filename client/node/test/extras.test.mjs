@@ -67,6 +67,14 @@ describe('serializers', { concurrency: true }, () => {
     await assert.rejects(new JsonSchemaSerializer(client, topic).deserialize(old), /use another serializer/);
   });
 
+  test('Avro writes plain bytes without their length', async (t) => {
+    const serializer = new AvroSerializer(connect(t), unique(), { schema: { type: 'bytes' } });
+
+    const written = await serializer.serialize(Buffer.from('abc'));
+
+    assert.deepEqual([`${written.subarray(5)}`, `${await serializer.deserialize(written)}`], ['abc', 'abc']);
+  });
+
   test('resolve references', async (t) => {
     const client = connect(t);
     for (const [Serializer, name, inner, outer] of [

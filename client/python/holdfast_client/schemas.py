@@ -26,6 +26,10 @@ def _to_definition(schema: Schema) -> Definition | None:
         raise ValueError(f"give the schema as a dict or as its JSON, not as the name of a file: {error}") from None
 
 
+def _is_bytes(schema: object) -> bool:
+    return schema in ("bytes", {"type": "bytes"})
+
+
 class Avro(Format):
     """Values are dictionaries. With a schema, records of other versions are converted to it."""
 
@@ -51,13 +55,13 @@ class Avro(Format):
             self._avro.schemaless_writer(data := io.BytesIO(), schema, value, strict_allow_default=True)
             return data.getvalue()
 
-        return bytes if schema == "bytes" else write  # Confluent writes plain bytes without their length
+        return bytes if _is_bytes(schema) else write  # Confluent writes plain bytes without their length
 
     def _reader(self, text: str, references: References) -> Reader:
         schema = self._parse(text, references)
         return (
             bytes
-            if schema == "bytes"
+            if _is_bytes(schema)
             else lambda data: self._avro.schemaless_reader(io.BytesIO(data), schema, self._own)
         )
 
