@@ -15,3 +15,16 @@ export type TakeInput = (outcome: Promise<WriteOutcome>) => Input;
 
 /** By consumer, and by job. */
 export const INPUTS = new WeakMap<object, TakeInput>();
+
+export interface TakenInput {
+  input?: Input;
+  /** The first call counts. */
+  end: (outcome: WriteOutcome) => void;
+}
+
+export function takeInput(source?: object): TakenInput {
+  if (source !== undefined && !INPUTS.has(source)) throw new TypeError('input must be a consumer, or the job that a handler has got');
+  let end!: TakenInput['end'];
+  const outcome = new Promise<WriteOutcome>((resolve) => (end = resolve));
+  return { input: source && INPUTS.get(source)!(outcome), end };
+}

@@ -27,6 +27,14 @@ function watched<Item>(step: Step<Item>, result: IteratorResult<Item, void>): It
   return Object.defineProperties({}, { value: read('value'), done: read('done') }) as IteratorResult<Item, void>;
 }
 
+const SETTLED = new WeakMap<object, Step<unknown>>();
+
+/** Whether a `next()` that has lost its race holds an item. */
+export function hasUnread(iterator: object): boolean {
+  const step = SETTLED.get(iterator);
+  return step !== undefined && !step.isRead && !step.result!.done;
+}
+
 /**
  * Makes a generator safe for `Promise.race([iterator.next(), timeout])`. A `next()` that has lost such a race still takes a record, which
  * the program never sees. The following `next()` returns that record.
@@ -49,7 +57,10 @@ AsyncGenerator<Item, void> {
     const value = last && !last.isRaced ? takeReady?.() : undefined;
     if (value) return Promise.resolve({ value, done: false });
     const result = last?.isRaced ? after(last) : next();
-    const step: Step<Item> = new Step((resolve, reject) => void result.then((item) => resolve(step.isRaced ? watched(step, item) : item), reject));
+    const step: Step<Item> = new Step((resolve, reject) => void result.then((item) => {
+      SETTLED.set(source, step);
+      resolve(step.isRaced ? watched(step, item) : item);
+    }, reject));
     return last = step;
   };
   source.return = (value) => {

@@ -2,7 +2,7 @@ import type { SubscribeRequest } from './generated/holdfast/v1/SubscribeRequest'
 import { Subscribe, type SubscribeResponse } from './api';
 import { checkOptions } from './checks';
 import type { Cluster } from './cluster';
-import { raceable } from './iterator';
+import { hasUnread, raceable } from './iterator';
 import { Message, type Publisher } from './publisher';
 import { Receiver } from './receiver';
 import { type DeletedRecords, type Start, startAt } from './records';
@@ -38,6 +38,8 @@ export class Subscription extends Receiver implements AsyncIterable<Message> {
   #response?: SubscribeResponse;
   #stream?: { cancel(): void };
   #position?: string;
+  #positionBeforeLast?: string;
+  #iterator?: object;
 
   private constructor(cluster: Cluster, private readonly publisher: Publisher, subjects: string[], private readonly options: SubscribeOptions) {
     checkOptions(options, {
@@ -64,11 +66,13 @@ export class Subscription extends Receiver implements AsyncIterable<Message> {
 
   /** Covers the stored messages that the loop has got. Save it for the option `after`. */
   get position(): string | undefined {
-    return this.#position;
+    return this.#iterator && hasUnread(this.#iterator) ? this.#positionBeforeLast : this.#position;
   }
 
   [Symbol.asyncIterator](): AsyncGenerator<Message, void> {
-    return raceable(this.#read(), this.stop, this.#take);
+    const iterator = raceable(this.#read(), this.stop, this.#take);
+    this.#iterator ??= iterator;
+    return iterator;
   }
 
   async #open(deadline: number): Promise<void> {
@@ -112,6 +116,7 @@ export class Subscription extends Receiver implements AsyncIterable<Message> {
   readonly #take = (): Message | undefined => {
     if (this.stopped.aborted) return undefined;
     const message = this.#response?.nextMessage();
+    if (message) this.#positionBeforeLast = this.#position;
     this.#position = (message ?? this.#response)?.position || this.#position;
     return message && new Message(this.publisher, message.record!, message.stored, message.lastValue);
   };

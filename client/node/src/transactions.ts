@@ -4,8 +4,8 @@ import { BUFFER_BYTES } from './buffer';
 import { check, checkMillis, checkOptions } from './checks';
 import { type Cluster, RETRY_DELAY_MS } from './cluster';
 import { Consumer } from './consumer';
-import { hasReason, HoldfastError, isTemporary, type WriteOutcome } from './errors';
-import { INPUTS } from './inputs';
+import { hasReason, HoldfastError, isTemporary } from './errors';
+import { takeInput, type TakenInput } from './inputs';
 import type { Delivery } from './job';
 import { encodeWith, type ProducerRecord, type ReceivedRecord, REQUEST_BYTES, toApi } from './records';
 import { type Publish, TransactionalId } from './transactional-id';
@@ -47,12 +47,22 @@ export class Transactions {
 
   /** Commits when the handler returns, and aborts when it throws. */
   async run<Result>(handler: (transaction: Transaction) => Result | Promise<Result>, options: RunOptions = {}): Promise<Result> {
-    check('the handler', handler, 'function');
-    checkOptions(options, { input: 'any', ...WAIT_KINDS });
-    const { input, ...limits } = options;
-    const { result, failure } = await wait('the transaction', limits, () => this.#attempt(handler, input, limits.signal));
-    if (failure) throw failure;
-    return result;
+    // A loop counts an input as processed unless a transaction has taken it, so this comes before all that can fail.
+    const taken = takeInput(options?.input);
+    let hasBegun = false;
+    try {
+      check('the handler', handler, 'function');
+      checkOptions(options, { input: 'any', ...WAIT_KINDS });
+      const { timeoutMs, signal } = options;
+      const { result, failure } = await wait('the transaction', { timeoutMs, signal }, () => {
+        hasBegun = true;
+        return this.#attempt(handler, taken, signal);
+      });
+      if (failure) throw failure;
+      return result;
+    } finally {
+      if (!hasBegun) taken.end('NOT_APPLIED');
+    }
   }
 
   /**
@@ -63,31 +73,29 @@ export class Transactions {
   process(source: Worker, handler: (job: Delivery, transaction: Transaction) => unknown): Promise<void>;
   async process(source: Consumer | Worker, handler: (input: never, transaction: Transaction) => unknown): Promise<void> {
     check('the handler', handler, 'function');
-    let fenced: HoldfastError | undefined;
+    let fatal: HoldfastError | undefined;
     const step = async (item: ReceivedRecord[] | Delivery, input: Consumer | Delivery) => {
-      const { failure } = await this.#attempt((transaction) => handler(item as never, transaction), input);
-      if (failure?.reason === 'PRODUCER_FENCED') {
-        fenced = failure;
-        source.stop();
-      } else if (failure) {
-        if (!canContinueAfter(failure)) throw failure;
+      const { failure } = await this.#attempt((transaction) => handler(item as never, transaction), takeInput(input));
+      if (!failure) return;
+      if (canContinueAfter(failure)) {
         this.cluster.warn(`a transaction of ${this.id.name} has failed, so its records can come again`, failure);
         await sleep(RETRY_DELAY_MS);
+      } else if (hasReason(failure, 'RECORD_TOO_LARGE', 'INVALID_REQUEST', 'INVALID_BATCH')) {
+        throw failure; // only this input has the fault
+      } else {
+        fatal ??= failure;
+        source.stop();
       }
     };
     if (source instanceof Worker) await source.run((job) => step(job, job));
     else if (source instanceof Consumer) for await (const records of source.batches()) await step(records, source);
     else throw new TypeError('process takes a consumer or a worker');
-    if (fenced) throw fenced;
+    if (fatal) throw fatal;
   }
 
   /** Throws the exception of the handler, and returns the failure of the commit. */
-  async #attempt<Result>(handler: (transaction: Transaction) => Result | Promise<Result>, source?: object, signal?: AbortSignal):
+  async #attempt<Result>(handler: (transaction: Transaction) => Result | Promise<Result>, { input, end }: TakenInput, signal?: AbortSignal):
   Promise<{ result: Result; failure?: HoldfastError }> {
-    if (source !== undefined && !INPUTS.has(source)) throw new TypeError('input must be a consumer, or the job that a handler has got');
-    let end!: (outcome: WriteOutcome) => void;
-    const outcome = new Promise<WriteOutcome>((resolve) => (end = resolve));
-    const input = source && INPUTS.get(source)!(outcome);
     const draft = new Draft(this.cluster);
     try {
       const result = await handler(draft);

@@ -71,6 +71,22 @@ describe('readers, consumers and workers', { concurrency: true }, () => {
     }
   });
 
+  test('the position of a subscription leaves out a message that has lost the race', async (t) => {
+    const { client, topic } = await newTopic(t);
+    const subscription = await client.subscribe(topic);
+    const [iterator, opened] = [subscription[Symbol.asyncIterator](), subscription.position];
+    const late = iterator.next();
+    await Promise.race([late, sleep(1)]);
+
+    await client.producer(topic).send({ value: 'a' });
+    await late;
+
+    assert.equal(subscription.position, opened);
+    assert.equal(`${(await iterator.next()).value.value}`, 'a');
+    assert.notEqual(subscription.position, opened);
+    await iterator.return();
+  });
+
   test('a reader serves calls of next() that overlap', async (t) => {
     const { client, topic } = await newTopic(t, numbers(6));
     const iterator = client.reader(topic, { offsets: { 0: 1 } })[Symbol.asyncIterator]();

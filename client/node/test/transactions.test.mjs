@@ -44,7 +44,37 @@ describe('transactions', { concurrency: true }, () => {
     assert.deepEqual(await results(), numbers(3));
   });
 
+  test('give a consumer its record again if the signal has fired before', async (t) => {
+    const { client, source, transactions } = await newTransfer(t, 2);
+    const [consumer, seen] = [client.consumer(source, source), []];
+
+    for await (const { value } of consumer) {
+      if (seen.push(`${value}`) === 2) break;
+      await assert.rejects(transactions.run(assert.fail, { input: consumer, signal: AbortSignal.abort() }), { name: 'AbortError' });
+    }
+
+    assert.deepEqual(seen, ['0', '0']);
+  });
+
   for (const kind of ['consumer', 'worker']) {
+    test(`end the loop of a ${kind} that sends to a missing topic, and count no failure`, async (t) => {
+      const { client, source, transactions } = await newTransfer(t, 1);
+      const first = client[kind](source, source);
+      let calls = 0;
+
+      await assert.rejects(transactions.process(first, (_, transaction) => {
+        if (++calls === 2) first.stop();
+        transaction.send('missing', {});
+      }), { reason: 'TOPIC_NOT_FOUND' });
+
+      const [receiver, failures] = [client[kind](source, source), []];
+      await transactions.process(receiver, ({ failureCount = 0 }) => {
+        failures.push(failureCount);
+        receiver.stop();
+      });
+      assert.deepEqual([calls, failures], [1, [0]]);
+    });
+
     test(`copy each record of a ${kind} once while connections break`, async (t) => {
       const proxy = await newProxy(t);
       const { client, source, target, transactions, results } = await newTransfer(t, 30, { addresses: proxy.address });
