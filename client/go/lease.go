@@ -59,7 +59,9 @@ func (j *job) isLeased() bool {
 func (j *job) extend() {
 	for sleep(j.extending, j.lease/3) {
 		sent := time.Since(j.arrival)
-		err := j.send(j.extending, &pb.Settlement{Outcome: pb.Outcome_OUTCOME_EXTEND, Delay: j.pool.poll.Lease})
+		inTime, cancel := context.WithTimeout(j.extending, j.remaining())
+		err := j.send(inTime, &pb.Settlement{Outcome: pb.Outcome_OUTCOME_EXTEND, Delay: j.pool.poll.Lease})
+		cancel()
 		if err == nil {
 			j.end.Store(int64(smaller(sent+j.lease, j.leaseMax)))
 			continue

@@ -86,3 +86,25 @@ func TestLostLeaseIsReportedAndEndsTheContextOfItsHandler(t *testing.T) {
 
 	reports.await(t, "has lost its lease")
 }
+
+func TestContextOfAHandlerEndsWithItsLeaseIfNoNodeAnswers(t *testing.T) {
+	_, topic := newTopic(t, "a")
+	proxy := newProxy(t)
+	client, reports := reporting(t, Config{Addresses: proxy.address})
+	poll := polling(topic)
+	poll.CreateWith = &pb.QueueConfig{Lease: durationpb.New(time.Second)}
+	ctx, stop := limited(t)
+
+	check(t, start(func() error {
+		return client.Work(ctx, poll, func(leased context.Context, _ *pb.Delivery) error {
+			proxy.isMute.Store(true)
+			<-leased.Done()
+			proxy.isMute.Store(false)
+			proxy.cut()
+			stop()
+			return leased.Err()
+		})
+	}).result(t))
+
+	reports.await(t, "has lost its lease")
+}
