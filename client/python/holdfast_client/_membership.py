@@ -2,6 +2,7 @@
 
 import math
 from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from time import monotonic
 
@@ -47,6 +48,7 @@ class Member(RecordStream):
         )
         self._group, self._has_callbacks = group, has_callbacks
         self._membership, self._last_member_id = Membership(), ""
+        self._is_loop_waiting, self._may_join = False, True
         self._is_all_paused = False
         self._paused: set[TopicPartition] = set()
         self._seeks: list[dict[str, object]] = []  # until the node has answered
@@ -68,8 +70,22 @@ class Member(RecordStream):
             self._inbox.clear()
             self._monitor.notify_all()
 
+    @contextmanager
+    def _while_waiting(self) -> Iterator[None]:
+        with self._monitor:
+            self._is_loop_waiting = True
+            if not self._may_join:
+                self._may_join = True
+                self._monitor.notify_all()
+        try:
+            yield
+        finally:
+            self._is_loop_waiting = False
+
     def _receive(self) -> None:
         with self._monitor:
+            # A loop that hangs must not get partitions again.
+            self._monitor.wait_for(lambda: self._may_join or self._seeks or self._is_closing)
             membership = self._membership = Membership(is_leaving=self._is_closing)
         try:
             for response, size in self._link.stream("RecordService/Consume", self._requests(membership)):
@@ -84,6 +100,8 @@ class Member(RecordStream):
         finally:
             with self._monitor:
                 membership.has_ended = True
+                if membership.id:
+                    self._may_join = self._is_loop_waiting
                 self._inbox.clear()
                 self._in_hand = self._processed = self._deletions_in_hand = self._processed_deletions = 0
                 self._monitor.notify_all()

@@ -58,6 +58,19 @@ class PartitionsTest(WithTopic):
         with self.warns("processing.timeout"):
             next(consumer.records(idle_timeout=PATIENCE))
 
+    def test_joins_again_only_when_its_loop_continues(self):
+        self.client.topics.update(self.topic, partitions=2)
+        self.produce(range(2))
+        stuck = self.member(processing_timeout=1)
+        with self.warns("processing.timeout"):
+            next(stuck.records(idle_timeout=PATIENCE))
+        events = []
+        other = self.member(events=events)
+
+        self.assertEqual(sorted(take(other, 2)), [0, 1])
+        self.assertEqual(events, [("assigned", [0, 1])])
+        until(lambda: self.turn(stuck, other) or len(events) == 2)
+
     # https://github.com/dpkp/kafka-python/issues/2011: after a pause, the consumer skips what it had fetched ahead.
     def test_skips_nothing_in_a_pause(self):
         self.produce(range(20))

@@ -89,7 +89,7 @@ class ConsumerTest(WithTopic):
                 seen.append(int(record.value))
                 if len(seen) in (1, 120):
                     relay.cut()
-                    until(lambda: not consumer._in_hand and consumer._inbox)
+                    until(lambda: not consumer._in_hand)
                 if seen[-1] == 299:
                     consumer.stop()
 
