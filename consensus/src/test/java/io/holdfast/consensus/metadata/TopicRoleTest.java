@@ -25,19 +25,20 @@ class TopicRoleTest {
     @Test
     void shouldRefuseTheUsesOfEachRole() {
         assertThat(refused(ORDINARY)).isEqualTo("STORE_ANY_SUBJECT");
-        assertThat(refused(SHARD)).isEqualTo("LIST MATCH ROUTE STORE_ANY_SUBJECT");
-        assertThat(refused(REGISTRY)).isEqualTo("CREATE APPEND TRIM GROUP UPDATE DELETE MATCH ROUTE STORE_ANY_SUBJECT");
-        assertThat(refused(FALLBACK)).isEqualTo("MATCH");
-        assertThat(refused(DELETED)).isEqualTo("LIST MATCH ROUTE STORE_ANY_SUBJECT");
+        assertThat(refused(SHARD)).isEqualTo("LIST MATCH ROUTE STORE_ANY_SUBJECT OFFLOAD");
+        assertThat(refused(REGISTRY))
+                .isEqualTo("CREATE APPEND TRIM GROUP UPDATE DELETE MATCH ROUTE STORE_ANY_SUBJECT OFFLOAD");
+        assertThat(refused(FALLBACK)).isEqualTo("MATCH OFFLOAD");
+        assertThat(refused(DELETED)).isEqualTo("LIST MATCH ROUTE STORE_ANY_SUBJECT OFFLOAD");
     }
 
     @Test
     void shouldAskBothRolesOfACopy() {
         assertThat(refused(copy(ORDINARY))).isEqualTo("APPEND APPEND_OWN TRIM UPDATE STORE_ANY_SUBJECT EXPIRE");
-        assertThat(refused(copy(FALLBACK))).isEqualTo("APPEND APPEND_OWN TRIM UPDATE MATCH EXPIRE");
+        assertThat(refused(copy(FALLBACK))).isEqualTo("APPEND APPEND_OWN TRIM UPDATE MATCH OFFLOAD EXPIRE");
         assertThat(refused(copy(REGISTRY)))
                 .as("but an operator can delete it")
-                .isEqualTo("CREATE APPEND APPEND_OWN TRIM GROUP UPDATE MATCH ROUTE STORE_ANY_SUBJECT EXPIRE");
+                .isEqualTo("CREATE APPEND APPEND_OWN TRIM GROUP UPDATE MATCH ROUTE STORE_ANY_SUBJECT OFFLOAD EXPIRE");
         assertThat(refused(copy(DELETED))).contains("EXPIRE");
         assertThat(Arrays.stream(TopicRole.values()).filter(role -> role.isOf(copy(REGISTRY))))
                 .containsExactly(TopicRole.REGISTRY, TopicRole.COPY);

@@ -97,6 +97,10 @@ public final class TopicPlan {
         return Math.min(REPLICAS_DEFAULT, nodes % 2 == 0 ? nodes - 1 : nodes);
     }
 
+    public static boolean permitsLocalLimits(MetadataImage image) {
+        return image.tier().hasStore();
+    }
+
     /** A topic that replaces a deleted one gets a higher leader epoch, by which Kafka's consumers notice that they must start again. */
     private static CreateTopicCommand.Builder withEpoch(MetadataImage image, String name) {
         return CreateTopicCommand.newBuilder()

@@ -35,7 +35,7 @@ public final class GatewaySettings {
 
     /** Whether topics can have local limits. */
     public boolean hasTier() {
-        return node.state().image().tier().hasStore();
+        return TopicPlan.permitsLocalLimits(node.state().image());
     }
 
     /** The number of nodes. */
