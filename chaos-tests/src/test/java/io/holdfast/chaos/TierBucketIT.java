@@ -57,6 +57,8 @@ class TierBucketIT extends TierCluster {
                 FaultyLink link = new FaultyLink(server.endpoint().getPort())) {
             assertThatThrownBy(() -> client.tier().set("s3://absent/tier", link.url()))
                     .hasMessageContaining("there is no bucket absent");
+            assertThatThrownBy(() -> client.tier().set("s3://" + BUCKET, "localhost:9000"))
+                    .hasMessageContaining("begin the endpoint with https://");
             run(0, "tier set s3://" + BUCKET + "/my-cluster --s3-endpoint " + link.url());
             fill("orders", 300);
             assertThat(numbers("orders")).isEqualTo(range(0, 300));

@@ -112,6 +112,9 @@ final class TierOperations implements AutoCloseable {
         if (!TierStores.isBucket(normalized) && !store.getEndpoint().isEmpty()) {
             throw Refusal.invalid("remove the endpoint: a folder has none");
         }
+        if (!store.getEndpoint().matches("|(?i)https?://.+")) {
+            throw Refusal.invalid("begin the endpoint with https:// or http://");
+        }
         if (store.getEndpoint().contains("@")) {
             throw Refusal.invalid(
                     "remove the user from the endpoint: each node finds its credentials as AWS's tools do");
