@@ -60,11 +60,11 @@ public record Recoveries(List<ForgottenTransaction> forgotten) implements Metada
 
     /**
      * How many offsets a recovery leaves unused in a topic. A mirror leaves none, because its source gives it the lost records again.
-     * Nodes of an earlier feature level do not know this exception.
+     * Nodes of an earlier feature level do not know this exception. {@link #LOSSLESS} stays, because it skips nothing.
      */
     public static long skip(MetadataImage image, TopicRow topic, long wanted) {
         boolean isMirror = Mirrors.follows(topic) && topic.getMirror().getRole() == MirrorRole.MIRROR_ROLE_FOLLOWING;
-        return isMirror && image.supports(FeatureLevel.FOURTH) ? 0 : wanted;
+        return isMirror && wanted != LOSSLESS && image.supports(FeatureLevel.FOURTH) ? 0 : wanted;
     }
 
     public static boolean isLossless(PartitionAssignment partition) {

@@ -2,7 +2,18 @@ package io.holdfast.node.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.internal.v1.ListedSurvivor;
+import io.holdfast.internal.v1.MetadataCommand;
+import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.internal.v1.PartitionEngine;
+import io.holdfast.internal.v1.RaiseFeatureLevelCommand;
+import io.holdfast.internal.v1.RegisterNodeCommand;
+import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.replica.MetadataLog;
+import io.holdfast.v1.Mirror;
+import io.holdfast.v1.MirrorRole;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -83,5 +94,25 @@ class LosslessRecoveriesTest {
     void shouldNotRecoverWhileAnIntactReplicaLags() {
         assertThat(isDue(5, intact(1, 2, 10), intact(2, 2, 9), stopped(3, 2, 10), stopped(4, 2, 10), stopped(5, 2, 10)))
                 .isFalse();
+    }
+
+    @Test
+    void shouldStayLosslessInAMirrorWhichSkipsNothing() {
+        MetadataLog metadata = new MetadataLog(PartitionEngine.PARTITION_ENGINE_RATIS);
+        metadata.apply(MetadataCommand.newBuilder()
+                .setRegisterNode(RegisterNodeCommand.newBuilder()
+                        .setNode(NodeRow.newBuilder().setNodeId(1).setFeatureLevel(FeatureLevel.KNOWN))));
+        metadata.apply(MetadataCommand.newBuilder()
+                .setRaiseFeatureLevel(RaiseFeatureLevelCommand.newBuilder().setLevel(FeatureLevel.KNOWN)));
+        TopicRow mirror = TopicRow.newBuilder()
+                .setMirror(Mirror.newBuilder()
+                        .setRole(MirrorRole.MIRROR_ROLE_FOLLOWING)
+                        .setSource("other/1"))
+                .build();
+
+        assertThat(Recoveries.skip(metadata.image(), mirror, Recoveries.SKIP_MIN))
+                .isZero();
+        assertThat(Recoveries.skip(metadata.image(), mirror, Recoveries.LOSSLESS))
+                .isEqualTo(Recoveries.LOSSLESS);
     }
 }
