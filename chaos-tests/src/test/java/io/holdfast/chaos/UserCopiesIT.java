@@ -308,6 +308,7 @@ class UserCopiesIT {
         assertPublishesOnlyOrders(first, token()); // a login that cannot read the users has demoted nothing
         second.run(0, "mirror promote --quiet-time 1ms" + first.from() + " *");
         second.client().security().updateUser("billing", user -> user.password("another password"));
+        var revoked = second.client().security().createApiKey("intern", "", null);
 
         try (AutoCloseable mirror = first.mirror(second, "--users --secrets")) {
             await(
@@ -317,10 +318,12 @@ class UserCopiesIT {
                             .allMatch(
                                     one -> !one.source().isEmpty() || one.name().equals("admin")));
         }
+        second.client().security().deleteApiKey("intern", revoked.key().id());
         first.run(0, "mirror promote --quiet-time 1ms" + second.from() + " *");
 
         assertPublishesOnlyOrders(first, Credentials.password("billing", "another password"));
         assertPublishesOnlyOrders(first, Credentials.apiKey(key));
+        assertUnknown(first, Credentials.apiKey(revoked.secret()));
     }
 
     private static long apiKeys(Site site) {

@@ -141,14 +141,16 @@ public final class UserCopy {
                         from.limits(),
                         from.issuer(),
                         ofRoles.tokenIssued(),
-                        cameFromTarget(there) && neverHadSecrets(from) ? to.secrets() : secrets(from, to.secrets()),
+                        cameFromTarget(there) && keepsOwnSecrets(to, from) ? to.secrets() : secrets(from, to.secrets()),
                         to.version()),
                 mark());
     }
 
-    /** Then the former source has the only ones. */
-    private static boolean neverHadSecrets(Account copy) {
-        return copy.secrets().id().isEmpty() && !copy.secrets().areCopied();
+    /** Whether the former source has secrets of its own that its copy never got. */
+    private static boolean keepsOwnSecrets(Account former, Account copy) {
+        return copy.secrets().id().isEmpty()
+                && !copy.secrets().areCopied()
+                && !former.secrets().areCopied();
     }
 
     /** Copied secrets that no longer follow their original are removed, because it may revoke them. */
