@@ -86,7 +86,9 @@ class Member(RecordStream):
         with self._monitor:
             # A loop that hangs must not get partitions again.
             self._monitor.wait_for(lambda: self._may_join or self._seeks or self._is_closing)
-            membership = self._membership = Membership(is_leaving=self._is_closing)
+            if self._is_closing:
+                return
+            membership = self._membership = Membership()
         try:
             for response, size in self._link.stream("RecordService/Consume", self._requests(membership)):
                 self._accept(membership, response, size)

@@ -97,7 +97,11 @@ class BaseTopics:
     def _delete(self, name: str) -> Steps[None]:
         """Deletes the topic and all its records."""
         topic = yield from self._get(name)  # with its id, a retry cannot delete a later topic of this name
-        yield from self._call("DeleteTopic", name=name, topic_id=topic.id)
+        try:
+            yield from self._call("DeleteTopic", name=name, topic_id=topic.id)
+        except HoldfastError as error:
+            if error.reason not in ("TOPIC_NOT_FOUND", "TOPIC_DELETED"):  # an attempt whose answer was lost
+                raise
 
     def _call(self, method: str, **fields: object) -> Steps[Message]:
         effect: Effect = "none" if method in ("GetTopic", "ListTopics") else "repeatable"

@@ -27,7 +27,8 @@ def _to_definition(schema: Schema) -> Definition | None:
 
 
 def _is_bytes(schema: object) -> bool:
-    return schema in ("bytes", {"type": "bytes"})
+    """Confluent writes such a value without its length."""
+    return (schema.get("type") if isinstance(schema, dict) else schema) == "bytes"
 
 
 class Avro(Format):
@@ -53,17 +54,22 @@ class Avro(Format):
         def write(value: Any) -> bytes:
             self._avro.validate(value, schema)
             self._avro.schemaless_writer(data := io.BytesIO(), schema, value, strict_allow_default=True)
-            return data.getvalue()
+            if not _is_bytes(schema):
+                return data.getvalue()
+            return bytes(self._avro.schemaless_reader(io.BytesIO(data.getvalue()), "bytes"))
 
-        return bytes if _is_bytes(schema) else write  # Confluent writes plain bytes without their length
+        return write
 
     def _reader(self, text: str, references: References) -> Reader:
         schema = self._parse(text, references)
-        return (
-            bytes
-            if _is_bytes(schema)
-            else lambda data: self._avro.schemaless_reader(io.BytesIO(data), schema, self._own)
-        )
+
+        def read(data: bytes) -> Any:
+            if _is_bytes(schema):
+                self._avro.schemaless_writer(with_length := io.BytesIO(), "bytes", bytes(data))
+                data = with_length.getvalue()
+            return self._avro.schemaless_reader(io.BytesIO(data), schema, self._own)
+
+        return read
 
 
 class Json(Format):

@@ -28,6 +28,20 @@ class ClientTest(WithTopic):
         topics.delete(self.topic)
         self.assertEqual(topics.create(self.topic, **topic.config).config, topic.config)
 
+    def test_deletes_a_topic_although_the_first_answer_is_lost(self):
+        topics = self.client.topics
+        call = type(topics)._call
+
+        def repeating(this, method, **fields):
+            if method == "DeleteTopic":
+                yield from call(this, method, **fields)
+            return (yield from call(this, method, **fields))
+
+        with patch.object(type(topics), "_call", repeating):
+            topics.delete(self.topic)
+
+        self.assertEqual(topics.list(self.topic), [])
+
     def test_leaves_no_thread(self):
         self.client.producer(self.topic).send("0")
         next(iter(self.client.reader(self.topic)))

@@ -75,6 +75,8 @@ class LifetimeTest(WithTopic):
         relay = self.relay()
         relay.kill()
         source = """
+            import signal
+            signal.signal(signal.SIGINT, signal.default_int_handler)  # a shell ignores it for background jobs
             with Client() as client, client.producer(TOPIC, delivery_timeout=3600) as producer:
                 producer.send("0").result()
         """

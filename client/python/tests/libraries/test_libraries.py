@@ -5,6 +5,7 @@ import os
 import subprocess
 import sys
 import time
+from decimal import Decimal
 from pathlib import Path
 
 import pytest
@@ -38,6 +39,16 @@ def nested_message_with_an_import():
 def command_line(node, *arguments, text=""):
     command = [os.environ.get("HOLDFAST_BIN", "holdfast"), *arguments, "--address", node.address]
     return subprocess.run(command, input=text, stdout=subprocess.PIPE, text=True, check=True, timeout=PATIENCE).stdout
+
+
+def test_avro_writes_bytes_without_their_length(holdfast):
+    price = holdfast.serializer("price", Avro({"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": 2}))
+
+    data = price.encode(Decimal("1.23"))
+
+    assert (data[5:], price.decode(data)) == (bytes([123]), Decimal("1.23"))
+    with pytest.raises(ValueError, match="does not match"):
+        holdfast.serializer("blob", Avro('"bytes"')).encode(5)
 
 
 def test_serializers_agree_with_the_command_line(holdfast_node, holdfast):
