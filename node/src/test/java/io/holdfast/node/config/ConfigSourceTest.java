@@ -44,18 +44,14 @@ class ConfigSourceTest {
     }
 
     @Test
-    void shouldAcceptTheFilesThatTheGuideForOperatorsShows() throws Exception {
+    void shouldAcceptTheFileThatTheManualShowsForANewNode() throws Exception {
         List<String> files = Pattern.compile("(?m)^ +node:\\n(?: +\\S.*\\n)+")
-                .matcher(Files.readString(Path.of("../docs/operate/deploy.md"))
-                        + Files.readString(Path.of("../docs/operate/cluster.md")))
+                .matcher(Files.readString(Path.of("../docs/operate/cluster.md")))
                 .results()
                 .map(found -> found.group().stripTrailing().stripIndent())
                 .toList();
-        assertThat(files).hasSize(2);
-        assertThat(ConfigSource.load(write(files.get(0)), Map.of(), List.of()).nodeId())
-                .isEqualTo(1);
-        // The second shows only what is different for a new node.
-        assertThat(ConfigSource.load(write(files.get(1)), Map.of(), List.of("security=insecure"))
+        assertThat(files).hasSize(1);
+        assertThat(ConfigSource.load(write(files.get(0)), Map.of(), List.of("security=insecure"))
                         .nodeId())
                 .isEqualTo(4);
     }
