@@ -158,6 +158,10 @@ final class TopicCommands {
 
     private MetadataImage delete(DeleteTopicCommand command) {
         TopicRow topic = image.topic(command.getName());
+        if (topic != null && command.getTopicId() != 0 && command.getTopicId() != topic.getTopicId()) {
+            context.refuse(MetadataResult.METADATA_RESULT_TOPIC_NOT_FOUND);
+            return image;
+        }
         if (TopicRole.refuses(image, topic, TopicUse.DELETE, context)) {
             return image;
         }

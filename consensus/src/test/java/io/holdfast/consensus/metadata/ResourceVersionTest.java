@@ -160,4 +160,18 @@ class ResourceVersionTest {
         assertThat(update(retain(1).setExpectedVersion(deleted)).getResult())
                 .isEqualTo(MetadataResult.METADATA_RESULT_VERSION_MISMATCH);
     }
+
+    /** The node that sent the command may have been behind, or suspended. */
+    @Test
+    void shouldNotDeleteANewTopicInPlaceOfADeletedOneWithItsName() throws IOException {
+        MetadataCommand.Builder delete = MetadataCommand.newBuilder();
+        delete.getDeleteTopicBuilder()
+                .setName("t")
+                .setTopicId(Objects.requireNonNull(image.topic("t")).getTopicId());
+        assertThat(apply(delete).getResult()).isEqualTo(MetadataResult.METADATA_RESULT_DONE);
+        createTopic();
+
+        assertThat(apply(delete).getResult()).isEqualTo(MetadataResult.METADATA_RESULT_TOPIC_NOT_FOUND);
+        assertThat(image.topic("t")).isNotNull();
+    }
 }

@@ -3,6 +3,7 @@ package io.holdfast.node.admin;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.memory.StateMemory;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.metadata.SubjectClaims;
@@ -269,9 +270,13 @@ public final class TopicOperations {
                 .setDeleteTopic(DeleteTopicCommand.newBuilder()
                         .setName(request.getName())
                         .setKeepForGroups(request.getKeepForGroups())
+                        .setTopicId(state.image().supports(FeatureLevel.FIFTH) ? request.getTopicId() : 0)
                         .setDrains(true))
                 .build();
         return metadata.submit(command, left).thenCompose(reply -> {
+            if (request.getTopicId() != 0 && reply.getResult() == MetadataResult.METADATA_RESULT_TOPIC_NOT_FOUND) {
+                throw ClusterState.deleted(request.getName(), request.getTopicId());
+            }
             check(reply, request.getName());
             return metadata.appliedEverywhere(reply.getIndex())
                     .thenComposeAsync(

@@ -512,7 +512,7 @@ public final class ClusterState {
                     "does not know topic '" + name + "' with id " + Long.toUnsignedString(topicId) + " yet",
                     NEWS_AFTER);
         }
-        throw deleted("'" + name + "' with id " + topicId);
+        throw deleted(name, topicId);
     }
 
     /** @throws Refusal if the group's topic was deleted, even if another one has its name now */
@@ -534,6 +534,11 @@ public final class ClusterState {
         return group.topicId() > 0
                 && group.topicId() < known.nextTopicId()
                 && known.topicIncludingDeleted(group.topicId()) == null;
+    }
+
+    /** The refusal of a request for a topic that was deleted. */
+    public static Refusal deleted(String name, long topicId) {
+        return deleted("'" + name + "' with id " + topicId);
     }
 
     private static Refusal deleted(String which) {
