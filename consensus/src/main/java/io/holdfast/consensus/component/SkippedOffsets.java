@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The ranges of offsets that a recovery or a restore has skipped in a log. Counts and limits of records leave them out. Immutable. */
 public final class SkippedOffsets {
@@ -23,16 +21,12 @@ public final class SkippedOffsets {
 
     /** @param bounds as {@link #bounds} has returned them */
     public static SkippedOffsets of(List<Long> bounds) {
-        return new SkippedOffsets(IntStream.range(0, bounds.size() / 2)
-                .mapToObj(i -> new OffsetRange(bounds.get(2 * i), bounds.get(2 * i + 1)))
-                .toList());
+        return new SkippedOffsets(OffsetRange.ofBounds(bounds));
     }
 
     /** The stored form: the first offset of each range, and the one after it. */
     public List<Long> bounds() {
-        return ranges.stream()
-                .flatMap(range -> Stream.of(range.from(), range.until()))
-                .toList();
+        return OffsetRange.bounds(ranges);
     }
 
     /** Adds a range after all others. */

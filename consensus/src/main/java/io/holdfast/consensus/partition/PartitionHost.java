@@ -27,6 +27,7 @@ import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -284,11 +285,11 @@ public final class PartitionHost {
         DurableDirectory.deleteTree(paths(group).root());
     }
 
-    /** Drops the damaged records of a closed replica, and returns their offsets. The folder {@code damaged} gets the files that had them. */
-    List<OffsetRange> salvage(GroupId group) throws IOException {
+    /** Drops the damaged records of a closed replica. The folder {@code damaged} gets the files that had them. */
+    void salvage(GroupId group) throws IOException {
         PartitionCheckpoint checkpoint = rows(group).checkpoint();
         if (checkpoint == null) {
-            return List.of();
+            return;
         }
         Path log = paths(group).log(checkpoint.getLogFolder());
         LogIdentity identity = new LogIdentity(group.topicId(), group.partition());
@@ -297,8 +298,18 @@ public final class PartitionHost {
         damagedLogs.link(paths(group).root(), salvaged.damaged());
         PartitionCheckpoint.Builder changed = checkpoint.toBuilder().clearSegments();
         CheckpointRows.addLog(changed, salvaged.checkpoint());
+        changed.addAllDropped(OffsetRange.bounds(salvaged.lost()));
         rows(group).store(changed.build(), new Update());
-        return salvaged.lost();
+    }
+
+    /** The offsets that {@link #salvage} has dropped since the replica last took a checkpoint, in order. */
+    List<OffsetRange> dropped(GroupId group) throws IOException {
+        PartitionCheckpoint checkpoint = rows(group).checkpoint();
+        return checkpoint == null
+                ? List.of()
+                : OffsetRange.ofBounds(checkpoint.getDroppedList()).stream()
+                        .sorted(Comparator.comparingLong(OffsetRange::from))
+                        .toList();
     }
 
     /** Moves the log of a closed replica to the folder {@code unknown} beside the partitions. Only an operator deletes it there. */

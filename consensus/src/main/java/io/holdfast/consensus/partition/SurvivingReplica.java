@@ -121,8 +121,10 @@ public final class SurvivingReplica {
 
     private List<OffsetRange> recover(PartitionAssignment partition) throws IOException {
         Survivor survivor = partition.getRecovery().getSurvivor();
-        List<OffsetRange> dropped =
-                new ArrayList<>(survivor.getIsDamaged() ? partitions.salvage(group.group()) : List.of());
+        if (survivor.getIsDamaged()) {
+            partitions.salvage(group.group());
+        }
+        List<OffsetRange> dropped = new ArrayList<>(partitions.dropped(group.group()));
         long last = survivor.getIsDamaged() ? lastWithRecords() : Long.MAX_VALUE;
         offline(last, machine -> {
             // A follower can have acknowledged entries without knowing that they are committed.

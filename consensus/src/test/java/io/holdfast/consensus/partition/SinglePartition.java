@@ -139,6 +139,10 @@ public final class SinglePartition implements Closeable {
                 new PartitionSettings(1 << 20, 1 << 20, 1 << 20, MemoryShare.of(1 << 20)));
     }
 
+    PartitionHost host() {
+        return partitions;
+    }
+
     public PartitionReplica replica() {
         return replica;
     }

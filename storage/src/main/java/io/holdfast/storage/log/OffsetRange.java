@@ -2,6 +2,8 @@ package io.holdfast.storage.log;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The offsets from {@code from} to before {@code until}. */
 public record OffsetRange(long from, long until) {
@@ -21,5 +23,19 @@ public record OffsetRange(long from, long until) {
             }
         }
         return ranges;
+    }
+
+    /** The stored form of ranges: the first offset of each, and the one after it. */
+    public static List<Long> bounds(List<OffsetRange> ranges) {
+        return ranges.stream()
+                .flatMap(range -> Stream.of(range.from(), range.until()))
+                .toList();
+    }
+
+    /** The opposite of {@link #bounds}. */
+    public static List<OffsetRange> ofBounds(List<Long> bounds) {
+        return IntStream.range(0, bounds.size() / 2)
+                .mapToObj(i -> new OffsetRange(bounds.get(2 * i), bounds.get(2 * i + 1)))
+                .toList();
     }
 }
