@@ -39,7 +39,7 @@ final class DurableVotes {
         if (isDurable(division, term)) {
             return;
         }
-        if (term > division.getInfo().getCurrentTerm()) {
+        if (term >= division.getInfo().getCurrentTerm()) { // it also ends an election of this term
             division.getRaftServer()
                     .appendEntries(AppendEntriesRequestProto.newBuilder()
                             .setServerRequest(leader)
@@ -65,7 +65,11 @@ final class DurableVotes {
     /** If Ratis has failed to write a term, it keeps the term and never tries again. It has then sent no vote in that term. */
     private static long storedTerm(RaftServer.Division division) throws IOException {
         RaftStorageMetadataFile file = division.getRaftStorage().getMetadataFile();
-        synchronized (division) { // Ratis changes and writes its term under this lock
+        synchronized (
+                division) { // Ratis changes its role, and the term of all roles but the candidate, under this lock
+            if (division.getInfo().isCandidate()) { // its election may be writing the same temporary file
+                return file.getMetadata().getTerm();
+            }
             long term = division.getInfo().getCurrentTerm();
             if (file.getMetadata().getTerm() < term) {
                 file.persist(RaftStorageMetadata.valueOf(term, division.getId()));
