@@ -273,7 +273,7 @@ final class PeerLink {
             long now = System.nanoTime();
             if (open.expire(now, timeoutNanos.getAsLong()) && channel.isWritable()) {
                 answeredNanos = now;
-            } else if (now - answeredNanos > silenceNanos) {
+            } else if (now - answeredNanos > Math.max(silenceNanos, timeoutNanos.getAsLong())) {
                 LOG.info("connects to {} again: it has answered nothing for a while", address);
                 channel.close();
             }
