@@ -89,14 +89,19 @@ public final class LogCommands {
      *
      * @param skipFrom if the log ends at this offset, it skips to {@code firstOffset}; null if no gap is allowed
      * @param appendMs when the batches were first appended
+     * @param stopsAtRefusal whether the cluster has feature level 5, which "all or none" needs
      * @return the new end offset of the log
      */
     public CompletableFuture<Long> restore(
-            @Nullable Long skipFrom, long firstOffset, long appendMs, List<RestoredBatches.Placed> batches) {
+            @Nullable Long skipFrom,
+            long firstOffset,
+            long appendMs,
+            List<RestoredBatches.Placed> batches,
+            boolean stopsAtRefusal) {
         return replica.activate()
                 .thenCompose(ok -> replica.writes()
                         .propose(RestoredBatches.entry(
-                                replica.writes().encoder(), skipFrom, firstOffset, appendMs, batches)))
+                                replica.writes().encoder(), skipFrom, firstOffset, appendMs, batches, stopsAtRefusal)))
                 .thenApply(RestoredBatches::end);
     }
 

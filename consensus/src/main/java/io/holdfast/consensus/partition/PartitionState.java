@@ -291,13 +291,15 @@ final class PartitionState {
         long offset = log.nextOffset();
         long entryMs = nowMs;
         int position = 0;
+        BatchReply refusal = null;
         for (BatchHeader batch : append.getBatchesList()) {
             BatchHeader whole = batch.getScheduled().getInPayload()
                     ? withScheduledBytes(batch, payload(id, append, log), position)
                     : batch;
             List<IncomingRecord> records = stream.decode(batch, position);
             boolean isRestored = append.hasBeginOffset();
-            BatchReply result = admission.admit(whole, isRestored ? List.of() : records, offset, nowMs);
+            BatchReply result =
+                    refusal != null ? refusal : admission.admit(whole, isRestored ? List.of() : records, offset, nowMs);
             if (result.getResult() == BatchResult.BATCH_RESULT_APPENDED) {
                 offset += batch.getGapBefore();
                 nowMs = Math.max(nowMs, batch.getAppendMs());
@@ -308,6 +310,8 @@ final class PartitionState {
                 stream.appended(batch, records, skip, offset, nowMs);
                 batchAppended(batch, offset, count);
                 offset += count;
+            } else if (append.getStopsAtRefusal()) {
+                refusal = result;
             }
             position += isInPayload(batch) ? batch.getSize() : 0;
             reply.addBatches(result);

@@ -1,6 +1,7 @@
 package io.holdfast.node.log;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicUse;
@@ -175,7 +176,9 @@ public final class AppendValidator {
     /** Restores batches that {@link #acceptStored} has validated to a partition that this node leads. Completes with the new end offset. */
     CompletableFuture<Long> restore(
             GroupId group, @Nullable Long skipFrom, long firstOffset, long appendMs, List<Placed> batches) {
-        return leader(group, TopicUse.APPEND).commands().restore(skipFrom, firstOffset, appendMs, batches);
+        return leader(group, TopicUse.APPEND)
+                .commands()
+                .restore(skipFrom, firstOffset, appendMs, batches, state.image().supports(FeatureLevel.FIFTH));
     }
 
     /** @throws Refusal if clients may not delete ranges of the topic's records */
