@@ -222,7 +222,7 @@ class TierReportsTest {
         tier.offload(4 << 20);
         tier.replica
                 .commands()
-                .restore(11L, 1000, tier.clockMs.get(), List.of())
+                .restore(11L, 1000, tier.clockMs.get(), List.of(), true)
                 .join();
         tier.append(2, 1000);
         tier.replica.commands().trim(0).join();
