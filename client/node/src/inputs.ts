@@ -24,7 +24,6 @@ export interface TakenInput {
 
 export function takeInput(source?: object): TakenInput {
   if (source !== undefined && !INPUTS.has(source)) throw new TypeError('input must be a consumer, or the job that a handler has got');
-  let end!: TakenInput['end'];
-  const outcome = new Promise<WriteOutcome>((resolve) => (end = resolve));
+  const { promise: outcome, resolve: end } = Promise.withResolvers<WriteOutcome>();
   return { input: source && INPUTS.get(source)!(outcome), end };
 }

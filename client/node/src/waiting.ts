@@ -15,16 +15,15 @@ export const WAIT_KINDS = { timeoutMs: 'any', signal: 'AbortSignal' } as const;
 
 /** Lets tasks wait until another task has changed some state. */
 export class Condition {
-  #change?: Promise<void>;
-  #resolve?: () => void;
+  #change?: PromiseWithResolvers<void>;
 
   wait(): Promise<void> {
-    return this.#change ??= new Promise((resolve) => (this.#resolve = resolve));
+    return (this.#change ??= Promise.withResolvers()).promise;
   }
 
   readonly notify = (): void => {
+    this.#change?.resolve();
     this.#change = undefined;
-    this.#resolve?.();
   };
 }
 

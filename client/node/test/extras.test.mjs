@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { context, propagation, trace } from '@opentelemetry/api';
 import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
 import { W3CTraceContextPropagator } from '@opentelemetry/core';
-import { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-base';
+import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from '@opentelemetry/sdk-trace';
 import { AvroSerializer } from 'holdfast-client/avro';
 import { JsonSchemaSerializer } from 'holdfast-client/json-schema';
 import { tracing } from 'holdfast-client/opentelemetry';
@@ -96,7 +96,7 @@ test('the span of a handler has that of the sender as its parent', async (t) => 
   const exporter = new InMemorySpanExporter();
   context.setGlobalContextManager(new AsyncLocalStorageContextManager());
   propagation.setGlobalPropagator(new W3CTraceContextPropagator());
-  trace.setGlobalTracerProvider(new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }));
+  trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] }));
   const [{ topic }, client] = [await newTopic(t), connect(t, { hooks: tracing() })];
   const [subscription, transactions, worker] = [await client.subscribe(`${topic}.live`), await client.transactions(topic), client.worker(topic, 'g')];
 
