@@ -32,35 +32,35 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
+    <!-- 3.3.1 stores the first members of a group in a new file, and refuses to open the group with other members. -->
     <ratis.version>3.3.0</ratis.version>
     <grpc.version>1.86.0</grpc.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <!-- The published executables lag behind the jars: newest versions whose Linux x86_64 and aarch64 files resolve. -->
-    <protoc.version>4.36.1</protoc.version>
-    <protoc-gen-grpc.version>1.83.1</protoc-gen-grpc.version>
+    <!-- The published executables can lag behind the jars. Their files for Linux on x86_64 and aarch64 must resolve. -->
+    <protoc.version>4.37.1</protoc.version>
+    <protoc-gen-grpc.version>1.86.0</protoc-gen-grpc.version>
     <netty.version>4.2.22.Final</netty.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <!-- Empty: the jar for all platforms, 92 MB. The launcher sets linux64, 32 MB. -->
     <rocksdb.classifier></rocksdb.classifier>
     <metrics.version>4.2.40</metrics.version>
-    <prometheus.version>1.4.3</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jackson.version>2.23.1</jackson.version>
     <guava.version>33.8.0-jre</guava.version>
     <!-- The registry uses its parser, which is not a stable API. -->
     <wire.version>7.2.2</wire.version>
-    <awssdk.version>2.61.4</awssdk.version>
+    <awssdk.version>2.61.10</awssdk.version>
     <pubsub.version>1.164.0</pubsub.version>
-    <activemq.version>6.3.3</activemq.version>
-    <camel.version>4.17.0</camel.version>
-    <pulsar.version>4.2.4</pulsar.version>
-    <rocketmq.version>5.5.0</rocketmq.version>
+    <activemq.version>6.4.1</activemq.version>
+    <camel.version>4.22.3</camel.version>
+    <pulsar.version>5.0.2</pulsar.version>
+    <rocketmq.version>5.5.1</rocketmq.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>5.14.5</junit.version>
-    <!-- 2.42.0 is the last Error Prone whose classes load on JDK 17. -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <!-- The checks that only warn take half of the compiler's time. -Plint runs them. -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <errorprone.errors>-Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:DefaultCharset:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR</errorprone.errors>
@@ -130,14 +130,14 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
-      <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>4.0.2</version></dependency>
+      <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>5.0.0</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version></dependency>
       <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>2.85.0</version></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.54.0</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.1</version></dependency>
-      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-29</version></dependency>
-      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.16.0</version></dependency>
-      <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.12</version></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.6.0-3</version></dependency>
+      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.17.1</version></dependency>
+      <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.13</version></dependency>
       <!-- Encrypts backups. -->
       <dependency>
         <groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId><version>1.24.0</version>
@@ -164,8 +164,8 @@
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
         </exclusions>
       </dependency>
-      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.11.1</version></dependency>
-      <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>0.9.6</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.11.2</version></dependency>
+      <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>0.9.7</version></dependency>
       <!-- Parsers of schemas, without the libraries for container files and code generation. -->
       <dependency>
         <groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>1.12.2</version>
@@ -180,13 +180,14 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>com.squareup.okio</groupId><artifactId>okio-jvm</artifactId><version>3.18.2</version>
+        <groupId>com.squareup.okio</groupId><artifactId>okio-jvm</artifactId><version>3.19.0</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>2.1.21</version>
+        <groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>2.5.0</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
+      <!-- Version 3 needs Jackson 3. Avro and the other libraries use Jackson 2. -->
       <dependency>
         <groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>2.0.8</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -195,7 +196,7 @@
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>1.87</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>2.2.2</version></dependency>
-      <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId><version>3.8.8</version>
+      <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId><version>4.0.4</version>
         <!-- For PDF and GIF, which we do not draw. -->
         <exclusions>
           <exclusion><groupId>de.rototor.pdfbox</groupId><artifactId>graphics2d</artifactId></exclusion>
@@ -235,9 +236,9 @@
         <!-- Jackson brings the version that nodes use. -->
         <exclusions><exclusion><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></exclusion></exclusions>
       </dependency>
-      <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>1.5.0</version></dependency>
-      <dependency><groupId>io.projectreactor.tools</groupId><artifactId>blockhound</artifactId><version>1.0.18.RELEASE</version></dependency>
-      <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>5.27.0</version></dependency>
+      <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>1.5.1</version></dependency>
+      <dependency><groupId>io.projectreactor.tools</groupId><artifactId>blockhound</artifactId><version>1.0.19.RELEASE</version></dependency>
+      <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><version>5.39.0</version></dependency>
       <!-- Classes of Kafka's messages, for the gateway; a peer in tests. -->
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>4.4.0</version></dependency>
       <!-- The messages and services of Google Pub/Sub, for the gateway. They need only Protobuf and gRPC. -->
@@ -274,7 +275,7 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <!-- Clients of JMS and their original server, for tests and fault injection. -->
-      <dependency><groupId>org.apache.qpid</groupId><artifactId>qpid-jms-client</artifactId><version>2.10.0</version>
+      <dependency><groupId>org.apache.qpid</groupId><artifactId>qpid-jms-client</artifactId><version>2.11.0</version>
         <exclusions>
           <exclusion><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId></exclusion>
           <exclusion><groupId>io.netty</groupId><artifactId>netty-transport-native-kqueue</artifactId></exclusion>
@@ -286,7 +287,12 @@
       <dependency>
         <groupId>org.apache.activemq</groupId><artifactId>activemq-kahadb-store</artifactId><version>${activemq.version}</version>
       </dependency>
-      <dependency><groupId>org.apache.camel</groupId><artifactId>camel-jms</artifactId><version>${camel.version}</version></dependency>
+      <dependency>
+        <groupId>org.apache.camel</groupId><artifactId>camel-jms</artifactId><version>${camel.version}</version>
+        <exclusions><exclusion><groupId>commons-logging</groupId><artifactId>commons-logging</artifactId></exclusion></exclusions>
+      </dependency>
+      <!-- Takes the place of commons-logging for Spring. -->
+      <dependency><groupId>org.slf4j</groupId><artifactId>jcl-over-slf4j</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.apache.camel</groupId><artifactId>camel-core-engine</artifactId><version>${camel.version}</version></dependency>
       <dependency><groupId>org.apache.camel</groupId><artifactId>camel-core-languages</artifactId><version>${camel.version}</version></dependency>
       <!--
@@ -312,19 +318,15 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>org.apache.bookkeeper</groupId><artifactId>bookkeeper-common-allocator</artifactId><version>4.17.3</version>
+        <groupId>org.apache.bookkeeper</groupId><artifactId>bookkeeper-common-allocator</artifactId><version>4.18.2</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>org.apache.bookkeeper</groupId><artifactId>circe-checksum</artifactId><version>4.17.3</version>
-        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-      </dependency>
-      <dependency>
-        <groupId>io.netty.incubator</groupId><artifactId>netty-incubator-transport-classes-io_uring</artifactId><version>0.0.26.Final</version>
+        <groupId>org.apache.bookkeeper</groupId><artifactId>circe-checksum</artifactId><version>4.18.2</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>io.airlift</groupId><artifactId>aircompressor</artifactId><version>2.0.3</version></dependency>
-      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.8</version></dependency>
+      <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.9</version></dependency>
       <!-- RocketMQ's client, for tests and fault injection, and the few of its 100 libraries that it uses. -->
       <dependency>
         <groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-client</artifactId><version>${rocketmq.version}</version>
@@ -342,13 +344,13 @@
         <groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-slf4j-api</artifactId><version>1.0.1</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
-      <dependency><groupId>com.alibaba.fastjson2</groupId><artifactId>fastjson2</artifactId><version>2.0.59</version></dependency>
+      <dependency><groupId>com.alibaba.fastjson2</groupId><artifactId>fastjson2</artifactId><version>2.0.67</version></dependency>
       <dependency>
-        <groupId>commons-validator</groupId><artifactId>commons-validator</artifactId><version>1.10.0</version>
+        <groupId>commons-validator</groupId><artifactId>commons-validator</artifactId><version>1.11.0</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>commons-collections</groupId><artifactId>commons-collections</artifactId><version>3.2.2</version></dependency>
-      <!-- A peer in tests. -->
+      <!-- A peer in tests. chaos-tests/compat/nats/suite runs the tests of this version. -->
       <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId><version>2.26.2</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.30.0</version></dependency>
     </dependencies>
@@ -372,17 +374,17 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin>
-          <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version>
+          <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.14</version>
           <configuration>
-            <protocVersion>${protoc.version}</protocVersion>
-            <binaryMavenPlugins>
-              <binaryMavenPlugin>
+            <protoc>${protoc.version}</protoc>
+            <plugins>
+              <plugin kind="binary-maven">
                 <groupId>io.grpc</groupId><artifactId>protoc-gen-grpc-java</artifactId><version>${protoc-gen-grpc.version}</version>
                 <options>@generated=omit</options>
-              </binaryMavenPlugin>
-            </binaryMavenPlugins>
+              </plugin>
+            </plugins>
           </configuration>
           <executions><execution><goals><goal>generate</goal></goals></execution></executions>
         </plugin>
@@ -423,7 +425,7 @@
           </executions>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <argLine>${test.jvmArgs}</argLine>
             <forkCount>${test.processes}</forkCount>
@@ -437,7 +439,7 @@
           </configuration>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <argLine>${test.jvmArgs}</argLine>
             <!-- Much of a test over a cluster is waiting. Each cluster has addresses and folders of its own. -->
@@ -454,13 +456,13 @@
           <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version>
           <executions>
             <execution>
               <id>rules</id><goals><goal>enforce</goal></goals>
               <configuration>
                 <rules>
-                  <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
+                  <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
                   <requireJavaVersion><version>[17,)</version></requireJavaVersion>
                   <dependencyConvergence/>
                   <requireUpperBoundDeps/>
@@ -479,7 +481,7 @@
           </executions>
         </plugin>
         <plugin>
-          <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
+          <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.12.0</version>
           <configuration>
             <java>
               <includes><include>src/*/java/**/*.java</include></includes>
@@ -557,7 +559,7 @@
       <activation><file><exists>${basedir}/api.jar</exists></file></activation>
       <build><plugins>
         <plugin>
-          <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId><version>0.27.0</version>
+          <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId><version>1.1.0</version>
           <configuration>
             <oldVersion><file><path>${project.basedir}/api.jar</path></file></oldVersion>
             <newVersion><file><path>${project.build.directory}/${project.build.finalName}.jar</path></file></newVersion>
@@ -579,7 +581,7 @@
       <id>release</id>
       <build><plugins>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.4.0</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.5.0</version>
           <configuration><skipSource>${release.skip}</skipSource></configuration>
           <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
         </plugin>
@@ -595,6 +597,12 @@
           <executions><execution><goals><goal>jar</goal></goals></execution></executions>
         </plugin>
       </plugins></build>
+    </profile>
+    <!-- Newer versions of Error Prone need JDK 21. -->
+    <profile>
+      <id>jdk-17</id>
+      <activation><jdk>[17,21)</jdk></activation>
+      <properties><errorprone.version>2.42.0</errorprone.version></properties>
     </profile>
     <!-- Error Prone on main code and tests, also with the checks that only warn. -->
     <profile>

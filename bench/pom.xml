@@ -51,6 +51,7 @@
         <dependency><groupId>org.apache.qpid</groupId><artifactId>qpid-jms-client</artifactId><scope>test</scope></dependency>
         <!-- Brings Spring's listeners, in the version that the tests of JMS use. -->
         <dependency><groupId>org.apache.camel</groupId><artifactId>camel-jms</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.slf4j</groupId><artifactId>jcl-over-slf4j</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-codec-mqtt</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
         <!-- Pulsar's client, and the libraries that pulsar-common needs for it. -->
@@ -58,7 +59,7 @@
         <dependency><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-admin-api</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.bookkeeper</groupId><artifactId>bookkeeper-common-allocator</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.bookkeeper</groupId><artifactId>circe-checksum</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>io.netty.incubator</groupId><artifactId>netty-incubator-transport-classes-io_uring</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-io_uring</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.airlift</groupId><artifactId>aircompressor</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><scope>test</scope></dependency>
@@ -74,7 +75,7 @@
         <dependency><groupId>com.alibaba.fastjson2</groupId><artifactId>fastjson2</artifactId><scope>test</scope></dependency>
         <dependency><groupId>commons-validator</groupId><artifactId>commons-validator</artifactId><scope>test</scope></dependency>
         <dependency><groupId>commons-collections</groupId><artifactId>commons-collections</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.18.0</version><scope>test</scope></dependency>
+        <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.22.0</version><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

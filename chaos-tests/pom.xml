@@ -21,7 +21,7 @@
     <dependency><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-admin-api</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.apache.bookkeeper</groupId><artifactId>bookkeeper-common-allocator</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.apache.bookkeeper</groupId><artifactId>circe-checksum</artifactId><optional>true</optional></dependency>
-    <dependency><groupId>io.netty.incubator</groupId><artifactId>netty-incubator-transport-classes-io_uring</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-io_uring</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.airlift</groupId><artifactId>aircompressor</artifactId><optional>true</optional></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><optional>true</optional></dependency>
@@ -90,6 +90,7 @@
         <dependency><groupId>org.apache.activemq</groupId><artifactId>activemq-amqp</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.activemq</groupId><artifactId>activemq-stomp</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.camel</groupId><artifactId>camel-jms</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.slf4j</groupId><artifactId>jcl-over-slf4j</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.camel</groupId><artifactId>camel-core-engine</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.camel</groupId><artifactId>camel-core-languages</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>

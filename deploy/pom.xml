@@ -17,7 +17,7 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId><version>2.7.1</version>
+        <groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId><version>2.11.1</version>
         <executions><execution>
           <phase>prepare-package</phase><goals><goal>add-third-party</goal></goals>
           <configuration>
@@ -51,7 +51,7 @@
       <build>
         <plugins>
           <plugin>
-            <groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>1.14</version>
+            <groupId>org.vafer</groupId><artifactId>jdeb</artifactId><version>1.15</version>
             <configuration>
               <skipPOMs>false</skipPOMs>
               <attach>false</attach>

@@ -9,7 +9,7 @@
 
   <dependencies>
     <dependency>
-      <groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><version>3.0.0</version><scope>runtime</scope>
+      <groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><version>4.4.0</version><scope>runtime</scope>
       <!-- What it would need to forward to somebody else's store. -->
       <exclusions>
         <exclusion><groupId>com.azure</groupId><artifactId>*</artifactId></exclusion>

@@ -12,7 +12,7 @@
   <name>Holdfast debezium</name>
 
   <properties>
-    <debezium.version>3.2.0.Final</debezium.version>
+    <debezium.version>3.8.0.Final</debezium.version>
   </properties>
 
   <dependencies>

@@ -7,8 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.knowm.xchart.VectorGraphicsEncoder;
-import org.knowm.xchart.VectorGraphicsEncoder.VectorGraphicsFormat;
+import org.knowm.xchart.ChartEncoder;
 import org.knowm.xchart.XYChart;
 import org.knowm.xchart.XYChartBuilder;
 import org.knowm.xchart.style.markers.SeriesMarkers;
@@ -30,7 +29,7 @@ public final class LatencyPlot {
         try {
             XYChart chart = result.shape().recordsPerSecond() > 0 ? latency(result) : throughput(result);
             chart.getStyler().setDefaultSeriesRenderStyle(org.knowm.xchart.XYSeries.XYSeriesRenderStyle.Line);
-            VectorGraphicsEncoder.saveVectorGraphic(chart, file.toString(), VectorGraphicsFormat.SVG);
+            ChartEncoder.saveChart(chart, file.toString(), "svg");
         } catch (LinkageError | InternalError e) {
             throw new IOException(
                     "install fontconfig and a font to draw plots: this Java runtime cannot measure text (" + e + ")",

@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.knowm.xchart.CategoryChart;
 import org.knowm.xchart.CategoryChartBuilder;
-import org.knowm.xchart.VectorGraphicsEncoder;
-import org.knowm.xchart.VectorGraphicsEncoder.VectorGraphicsFormat;
+import org.knowm.xchart.ChartEncoder;
 import org.knowm.xchart.style.Styler;
 
 /** Draws how fast Kafka's client writes to each system. */
@@ -44,7 +43,7 @@ final class ComparisonPlot {
                                 .toList());
             }
         }
-        VectorGraphicsEncoder.saveVectorGraphic(chart, file.toString(), VectorGraphicsFormat.SVG);
+        ChartEncoder.saveChart(chart, file.toString(), "svg");
     }
 
     private static String name(Workload load) {

@@ -9,8 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToDoubleBiFunction;
-import org.knowm.xchart.VectorGraphicsEncoder;
-import org.knowm.xchart.VectorGraphicsEncoder.VectorGraphicsFormat;
+import org.knowm.xchart.ChartEncoder;
 import org.knowm.xchart.XYChart;
 import org.knowm.xchart.XYChartBuilder;
 import org.knowm.xchart.style.Styler.LegendPosition;
@@ -56,7 +55,7 @@ final class Charts {
             outcome.progress()
                     .forEach((workload, progress) -> addSeries(chart, outcome, workload, progress.samples(), point));
             ByteArrayOutputStream svg = new ByteArrayOutputStream();
-            VectorGraphicsEncoder.saveVectorGraphic(chart, svg, VectorGraphicsFormat.SVG);
+            ChartEncoder.saveChart(chart, svg, "svg");
             String text = svg.toString(StandardCharsets.UTF_8);
             return text.substring(text.indexOf("<svg"));
         } catch (LinkageError | InternalError e) {

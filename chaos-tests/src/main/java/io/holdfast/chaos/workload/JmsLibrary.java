@@ -10,6 +10,9 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.SslContext;
+import org.apache.activemq.transport.Transport;
+import org.apache.activemq.transport.TransportFactory;
+import org.apache.activemq.util.JMSExceptionSupport;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -39,14 +42,22 @@ public enum JmsLibrary {
             factory.setSslContext(tls);
             return factory.createConnection(user, password);
         }
-        SslContext context = new SslContext();
-        context.setSSLContext(tls);
-        SslContext.setCurrentSslContext(context);
-        try {
-            return new ActiveMQConnectionFactory("ssl://" + address).createConnection(user, password);
-        } finally {
-            SslContext.setCurrentSslContext(null);
-        }
+        SslContext context = new SslContext() {
+            @Override
+            public SSLContext getSSLContext() {
+                return tls;
+            }
+        };
+        return new ActiveMQConnectionFactory("ssl://" + address) {
+            @Override
+            protected Transport createTransport() throws JMSException {
+                try {
+                    return TransportFactory.connect(brokerURL, context);
+                } catch (Exception e) {
+                    throw JMSExceptionSupport.create(e);
+                }
+            }
+        }.createConnection(user, password);
     }
 
     /** @param options with their question mark, or empty */

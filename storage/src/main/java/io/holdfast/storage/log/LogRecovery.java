@@ -201,7 +201,7 @@ final class LogRecovery {
             unflushed.add(new Unflushed(segment, 0, position));
         }
         long end = position;
-        while (mayHaveNeededFrames) {
+        while (mayHaveNeededFrames && position < segment.size()) {
             FrameHeader header = segment.headerAt(position);
             long payloadAt = position + FrameHeader.BYTES;
             if (header == null || Checksums.crc32c(segment.read(payloadAt, header.length())) != header.payloadCrc()) {

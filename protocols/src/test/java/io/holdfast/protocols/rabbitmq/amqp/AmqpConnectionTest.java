@@ -146,14 +146,14 @@ class AmqpConnectionTest {
     /** Each frame but content headers, in short. */
     private List<String> read() {
         return ClientFrames.split(readBytes()).stream()
-                .filter(frame -> frame.type != AmqpFrames.HEADER)
-                .map(frame -> frame.channel + " " + describe(frame))
+                .filter(frame -> frame.getType() != AmqpFrames.HEADER)
+                .map(frame -> frame.getChannel() + " " + describe(frame))
                 .toList();
     }
 
     private static String describe(Frame frame) {
-        if (frame.type != AmqpFrames.METHOD) {
-            return frame.type == AmqpFrames.BODY ? "body " + frame.getPayload().length : "heartbeat";
+        if (frame.getType() != AmqpFrames.METHOD) {
+            return frame.getType() == AmqpFrames.BODY ? "body " + frame.getPayload().length : "heartbeat";
         }
         Method method = ClientFrames.methodOf(frame);
         String details = "";

@@ -72,7 +72,7 @@ final class ClientFrames {
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
             List<Frame> frames = new ArrayList<>();
             while (in.available() > 0) {
-                frames.add(Frame.readFrom(in, Integer.MAX_VALUE));
+                frames.add(Frame.readFrom(in, () -> Integer.MAX_VALUE));
             }
             return frames;
         } catch (IOException e) {

@@ -160,7 +160,7 @@ final class JsonValueRules {
 
     /** Positive if the writer's bound is the tighter one. */
     private static int margin(JsonNode written, JsonNode read, int sign) {
-        return written.isNumber() ? sign * written.decimalValue().compareTo(read.decimalValue()) : -1;
+        return written.isNumber() ? sign * Integer.signum(written.decimalValue().compareTo(read.decimalValue())) : -1;
     }
 
     private void compareCounts(JsonNode reader, JsonNode writer, String least, String most) {
