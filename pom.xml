@@ -302,7 +302,6 @@
       <dependency>
         <groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-original</artifactId><version>${pulsar.version}</version>
         <exclusions>
-          <exclusion><groupId>org.apache.pulsar</groupId><artifactId>bouncy-castle-bc</artifactId></exclusion>
           <exclusion><groupId>io.netty</groupId><artifactId>netty-resolver-dns-native-macos</artifactId></exclusion>
           <exclusion><groupId>org.asynchttpclient</groupId><artifactId>*</artifactId></exclusion>
           <exclusion><groupId>com.typesafe.netty</groupId><artifactId>*</artifactId></exclusion>
@@ -319,6 +318,14 @@
       </dependency>
       <dependency>
         <groupId>org.apache.bookkeeper</groupId><artifactId>bookkeeper-common-allocator</artifactId><version>4.18.2</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.bookkeeper</groupId><artifactId>native-library-common</artifactId><version>4.18.2</version>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.asynchttpclient</groupId><artifactId>async-http-client</artifactId><version>3.0.15</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
@@ -613,12 +620,12 @@
         <errorprone.tests>${errorprone.plugin} -Xep:NullAway:OFF</errorprone.tests>
       </properties>
     </profile>
-    <!-- Error Prone for the test classes that .ci/run names, as alternatives of a regular expression. -->
+    <!-- Error Prone for all tests but the files that .ci/run names, as alternatives of a regular expression. -->
     <profile>
       <id>lint-new</id>
-      <activation><property><name>env.LINTED_TESTS</name></property></activation>
+      <activation><property><name>env.UNLINTED_TESTS</name></property></activation>
       <properties>
-        <errorprone.tests>${errorprone.plugin} -Xep:NullAway:OFF ${errorprone.errors} -XepExcludedPaths:(?!.*/(${env.LINTED_TESTS})[.]java$).*</errorprone.tests>
+        <errorprone.tests>${errorprone.plugin} -Xep:NullAway:OFF ${errorprone.errors} -XepExcludedPaths:.*/(${env.UNLINTED_TESTS})</errorprone.tests>
       </properties>
     </profile>
     <!-- Error Prone, and all tests except the long forms. chaos-tests has a profile of this name too. -->

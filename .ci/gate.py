@@ -88,9 +88,8 @@ def build(known: list[TestClass], chosen: list[TestClass], *options: str) -> tup
         f"-Dshared-engine.excludesFile={on_shared_engine}",
         *options,
     ]
-    new_tests = subprocess.check_output([".ci/new-files", "*/src/test/*.java"], text=True).split()
     # These turn on the profiles ci and lint-new.
-    environment = {**os.environ, "CI": "true", "LINTED_TESTS": "|".join(Path(file).stem for file in new_tests)}
+    environment = {**os.environ, "CI": "true", "UNLINTED_TESTS": "|".join(tests_older_than_lint())}
     sys.stdout.flush()
     is_built = subprocess.run(command, env=environment, check=False).returncode == 0
     found = reports.read(modules)
@@ -101,6 +100,13 @@ def build(known: list[TestClass], chosen: list[TestClass], *options: str) -> tup
         if report.verdict == Verdict.FAILED:
             print(report.excerpt())
     return is_built, results
+
+
+def tests_older_than_lint() -> list[str]:
+    pattern = "*/src/test/*.java"
+    tests = subprocess.check_output(["git", "ls-files", pattern], text=True).split()
+    new = subprocess.check_output([".ci/new-files", pattern], text=True).split()
+    return sorted(set(tests) - set(new))
 
 
 def exclude(name: str, excluded: list[TestClass]) -> Path:

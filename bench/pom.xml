@@ -59,6 +59,8 @@
         <dependency><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-admin-api</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.bookkeeper</groupId><artifactId>bookkeeper-common-allocator</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.apache.bookkeeper</groupId><artifactId>circe-checksum</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.apache.bookkeeper</groupId><artifactId>native-library-common</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.asynchttpclient</groupId><artifactId>async-http-client</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-io_uring</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.airlift</groupId><artifactId>aircompressor</artifactId><scope>test</scope></dependency>
         <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><scope>test</scope></dependency>

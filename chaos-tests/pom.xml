@@ -21,6 +21,8 @@
     <dependency><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client-admin-api</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.apache.bookkeeper</groupId><artifactId>bookkeeper-common-allocator</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.apache.bookkeeper</groupId><artifactId>circe-checksum</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.apache.bookkeeper</groupId><artifactId>native-library-common</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.asynchttpclient</groupId><artifactId>async-http-client</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-io_uring</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.airlift</groupId><artifactId>aircompressor</artifactId><optional>true</optional></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><optional>true</optional></dependency>
