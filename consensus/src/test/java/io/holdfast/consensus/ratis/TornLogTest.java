@@ -185,8 +185,11 @@ class TornLogTest {
             for (int bytes : new int[] {0, 4, 8, 9, SECTOR_BYTES, whole.length - 1}) {
                 Files.write(file, Arrays.copyOf(whole, bytes));
                 assertRefused(log, file + " of " + bytes + " bytes");
-                Files.write(file, Arrays.copyOf(Arrays.copyOf(whole, bytes), whole.length));
-                assertRefused(log, file + " with zeros from " + bytes + " on");
+                byte[] zeroed = Arrays.copyOf(Arrays.copyOf(whole, bytes), whole.length);
+                if (!Arrays.equals(zeroed, whole)) { // the last checksum can end with a zero
+                    Files.write(file, zeroed);
+                    assertRefused(log, file + " with zeros from " + bytes + " on");
+                }
             }
             Files.delete(file);
             if (!file.equals(files.get(0))) {
