@@ -60,7 +60,7 @@ final class SlowAmqp extends ProtocolClients {
                 CHANNEL, new AMQP.Basic.Publish.Builder().routingKey(topic).build()));
         new AMQP.BasicProperties().toFrame(CHANNEL, body.length()).writeTo(out);
         for (String piece : Splitter.fixedLength(PIECE_BYTES).split(body)) {
-            new Frame(AMQP.FRAME_BODY, CHANNEL, piece.getBytes(ISO_8859_1)).writeTo(out);
+            new Frame(AMQP.FRAME_BODY, CHANNEL, ISO_8859_1.encode(piece)).writeTo(out);
         }
         return List.of(script(bytes.toByteArray()));
     }

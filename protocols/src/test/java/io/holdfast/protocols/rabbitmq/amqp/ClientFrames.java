@@ -1,4 +1,5 @@
 package io.holdfast.protocols.rabbitmq.amqp;
+import java.nio.ByteBuffer;
 
 import com.google.common.primitives.Bytes;
 import com.rabbitmq.client.AMQP;
@@ -37,7 +38,7 @@ final class ClientFrames {
 
     static byte[] frame(int type, int channel, byte[] payload) {
         try {
-            return bytes(new Frame(type, channel, payload));
+            return bytes(new Frame(type, channel, ByteBuffer.wrap(payload)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
