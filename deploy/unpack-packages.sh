@@ -12,6 +12,8 @@ tar -x -f "$out/packages.tar" -C "$out"
 rm "$out/packages.tar"
 
 ln -sfn "$PWD/client/node/node_modules" "$out/client/node/node_modules"
+# The TypeScript of this checkout needs a setting that the package of version 0.3 lacks.
+git show "$commit:client/node/tsconfig.json" | sed '/"rootDir"/d; s/"outDir"/"rootDir": "src", &/' > "$out/client/node/tsconfig.json"
 (cd "$out/client/node" && node build.mjs)
 
 [ -d proto/target/imports ] || ./mvnw -q -pl proto antrun:run@imports

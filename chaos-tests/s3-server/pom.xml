@@ -13,8 +13,12 @@
       <!-- What it would need to forward to somebody else's store. -->
       <exclusions>
         <exclusion><groupId>com.azure</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>com.amazonaws</groupId><artifactId>*</artifactId></exclusion>
-        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>com.google.cloud</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>com.github.openstack4j.core</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>com.github.openstack4j.core.connectors</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>org.apache.sshd</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
         <exclusion><groupId>commons-logging</groupId><artifactId>commons-logging</artifactId></exclusion>
       </exclusions>
     </dependency>
