@@ -1,11 +1,15 @@
 package io.holdfast.protocols.pulsar;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 import io.holdfast.consensus.Refusal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.function.ObjIntConsumer;
 import java.util.zip.CRC32C;
 import org.apache.pulsar.common.api.proto.BaseCommand;
@@ -45,8 +49,28 @@ record PulsarFrame(BaseCommand command, ByteBuf payload) {
     static PulsarFrame decode(ByteBuf frame) {
         ByteBuf copy = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(frame)).skipBytes(Integer.BYTES);
         BaseCommand command = new BaseCommand();
+        int start = copy.readerIndex() + Integer.BYTES;
         readFields(copy, command::parseFrom);
+        if (!hasField(
+                copy.nioBuffer(start, copy.readerIndex() - start),
+                command.getType().getValue())) {
+            throw Refusal.invalid("send a complete command: " + command.getType() + " has only its type");
+        }
         return new PulsarFrame(command, copy);
+    }
+
+    /** The content of a command is in the field with the number of its type. If it is missing, the codec would return defaults. */
+    private static boolean hasField(ByteBuffer message, int number) {
+        CodedInputStream fields = CodedInputStream.newInstance(message);
+        try {
+            int tag = fields.readTag();
+            while (tag != 0 && WireFormat.getTagFieldNumber(tag) != number && fields.skipField(tag)) {
+                tag = fields.readTag();
+            }
+            return WireFormat.getTagFieldNumber(tag) == number;
+        } catch (IOException damaged) {
+            return false;
+        }
     }
 
     /** Reads a size, and a protobuf message of that size. */

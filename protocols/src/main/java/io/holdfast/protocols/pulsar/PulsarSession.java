@@ -125,8 +125,6 @@ final class PulsarSession implements CommandConnection.Protocol {
             }
         } catch (Refusal | PulsarError e) {
             fail(e);
-        } catch (IllegalStateException e) { // the codec throws it for a missing field
-            fail(PulsarError.notAllowed("send a complete command: " + e.getMessage()));
         }
         return 0;
     }
