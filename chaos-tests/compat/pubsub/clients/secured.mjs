@@ -4,7 +4,9 @@ import assert from 'node:assert/strict';
 import { OAuth2Client } from 'google-auth-library';
 import { PERMISSION_DENIED, UNAUTHENTICATED, publish, until } from './project.mjs';
 
-const connect = (project, login) => project.connect({ projectId: 'shop', emulatorMode: false, authClient: new OAuth2Client(login) });
+// gRPC sends the host as the server name of TLS, and Node.js refuses an IP address there.
+const TLS = { emulatorMode: false, 'grpc.ssl_target_name_override': 'localhost' };
+const connect = (project, login) => project.connect({ projectId: 'shop', ...TLS, authClient: new OAuth2Client(login) });
 const publisher = (project) => connect(project, { apiKey: process.env.PUBLISHER_KEY });
 const subscriber = (project) => connect(project, { credentials: { access_token: process.env.SUBSCRIBER_KEY } });
 

@@ -37,7 +37,7 @@ public record LocalSecurity(@Nullable Path certificates, boolean acceptsPlaintex
 
     /** Some clients, such as nsqjs, can check only names. */
     private static List<String> aliases(String host) {
-        return host.equals("127.0.0.1") ? List.of("localhost") : List.of();
+        return host.startsWith("127.") ? List.of("localhost") : List.of();
     }
 
     /** Replaces the certificates of nodes, and that of the user admin. */
