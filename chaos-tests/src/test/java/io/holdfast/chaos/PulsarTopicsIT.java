@@ -33,6 +33,7 @@ import org.apache.pulsar.client.api.Reader;
 import org.apache.pulsar.client.api.ReaderBuilder;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.SubscriptionMode;
+import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.TableView;
 import org.apache.pulsar.client.api.schema.GenericRecord;
 import org.apache.pulsar.client.impl.ReaderImpl;
@@ -312,6 +313,23 @@ class PulsarTopicsIT {
         assertThat(admin("DELETE", x, "")).startsWith("409");
         assertThat(admin("DELETE", x + "/partitions", "")).isEqualTo("204 ");
         assertThat(admin("GET", "persistent/shop/eu/partitioned", "")).isEqualTo("200 []");
+    }
+
+    @Test
+    void shouldDeleteATopicRightAfterASeekHasEndedAConsumerWithMessages() throws Exception {
+        try (Producer<byte[]> producer = pulsar.newProducer().topic(topic).create();
+                Consumer<byte[]> consumer = pulsar.newConsumer()
+                        .topic(topic)
+                        .subscriptionName("s")
+                        .subscriptionType(SubscriptionType.Key_Shared)
+                        .subscribe()) {
+            MessageId first = producer.newMessage().key("a").send();
+            producer.newMessage().key("b").send();
+            assertThat(List.of(consumer.receive(), consumer.receive())).hasSize(2);
+            consumer.seek(first);
+            assertThat(consumer.receive()).isNotNull();
+        }
+        assertThat(admin("DELETE", path(), "")).isEqualTo("204 ");
     }
 
     @Test

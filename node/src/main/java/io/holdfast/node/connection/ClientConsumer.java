@@ -63,9 +63,14 @@ public final class ClientConsumer {
     /** It gets no more messages. It stays listed while it holds some. */
     public void cancel() {
         isCancelled = true;
-        if (heldCount() <= 0) {
+        if (hasEnded()) {
             connection.consumers().remove(this);
         }
+    }
+
+    /** Whether it is cancelled and holds nothing. The registry removes it only at the next sample. */
+    public boolean hasEnded() {
+        return isCancelled && heldCount() <= 0;
     }
 
     public void polled() {
