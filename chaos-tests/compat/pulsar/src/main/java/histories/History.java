@@ -13,7 +13,8 @@ import org.apache.pulsar.client.api.*;
 
 /**
  * The steps that follow from one seed, whatever the server answers, and their results. The steps avoid the differences that the manual
- * lists: a consumer acknowledges all messages of a batch or none, and a subscription begins on all partitions.
+ * lists: a consumer acknowledges all messages of a batch or none, a subscription begins on all partitions, and Key_Shared does not seek
+ * to a producer's id.
  */
 final class History {
     private static final List<String> SUBSCRIPTIONS = List.of("a", "b", "billing/eu ä");
@@ -207,7 +208,9 @@ final class History {
         KnownTopic.Sent target = pick(topic.sent);
         boolean isOfProducer = random.nextBoolean();
         boolean isInclusive = random.nextBoolean();
-        SubscriptionType type = pick(TYPES);
+        boolean hasConsumersId = !isOfProducer && topic.consumerIds.containsKey(target.value());
+        SubscriptionType picked = pick(TYPES);
+        SubscriptionType type = picked == Key_Shared && !hasConsumersId ? Shared : picked;
         step("seek " + target + " " + type + describe(isOfProducer, isInclusive), () -> {
             var builder = server.consumer("replay", type).topic(target.partition());
             try (Consumer<String> consumer = (isInclusive ? builder.startMessageIdInclusive() : builder).subscribe()) {
