@@ -150,28 +150,25 @@ final class LocalClients {
 
     private Stream<ClientConsumer> visible(Principal caller, ClientConnection connection) {
         return connection.consumers().all().stream()
-                .filter(consumer -> !consumer.hasEnded())
-                .filter(consumer -> {
-                    ConsumerStatus one = consumer.identity();
-                    return switch (one.getKind()) {
-                        case CONSUMER_KIND_QUEUE ->
-                            one.getTopic().isEmpty()
-                                    ? node.access()
-                                            .may(
-                                                    caller,
-                                                    ExchangeAccess.toSeeQueue(
-                                                            node.state().image().namespaces(),
-                                                            connection
-                                                                    .identity()
-                                                                    .getNamespace(),
-                                                            one.getQueue()))
-                                    : node.access().maySeeGroup(caller, one.getTopic(), one.getGroup());
-                        case CONSUMER_KIND_MEMBER ->
-                            node.access().maySee(caller, ResourceType.RESOURCE_TYPE_GROUP, one.getGroup());
-                        case CONSUMER_KIND_READER -> maySeeTopic(caller, one.getTopic());
-                        default -> true;
-                    };
-                });
+                .filter(consumer -> !consumer.hasEnded() && maySee(caller, connection, consumer.identity()));
+    }
+
+    private boolean maySee(Principal caller, ClientConnection connection, ConsumerStatus one) {
+        return switch (one.getKind()) {
+            case CONSUMER_KIND_QUEUE ->
+                one.getTopic().isEmpty()
+                        ? node.access()
+                                .may(
+                                        caller,
+                                        ExchangeAccess.toSeeQueue(
+                                                node.state().image().namespaces(),
+                                                connection.identity().getNamespace(),
+                                                one.getQueue()))
+                        : node.access().maySeeGroup(caller, one.getTopic(), one.getGroup());
+            case CONSUMER_KIND_MEMBER -> node.access().maySee(caller, ResourceType.RESOURCE_TYPE_GROUP, one.getGroup());
+            case CONSUMER_KIND_READER -> maySeeTopic(caller, one.getTopic());
+            default -> true;
+        };
     }
 
     private boolean maySeeTopic(Principal caller, String topic) {
