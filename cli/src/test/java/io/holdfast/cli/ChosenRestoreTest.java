@@ -615,7 +615,8 @@ class ChosenRestoreTest {
         send(ProducerRecord.of("larger", new byte[] {3}, new byte[2_000]));
         assertThat(client.mirrors().retainedFrom("larger")).containsExactly(0L);
         send(ProducerRecord.of("larger", new byte[] {4}, new byte[2_000]));
-        await(() -> values("larger").size() == 1);
+        await(() -> firstOffset(client) == 5);
+        assertThat(values("larger")).hasSize(1);
     }
 
     @Test
@@ -632,7 +633,8 @@ class ChosenRestoreTest {
                             config -> config.compaction(new Compaction(Duration.ZERO, soon, soon))
                                     .retainBytes(1_500));
 
-            await(() -> StoredState.values(restored, "larger").size() == 1);
+            await(() -> firstOffset(restored) > 0);
+            assertThat(StoredState.values(restored, "larger")).hasSize(1);
         }
     }
 
@@ -732,6 +734,11 @@ class ChosenRestoreTest {
         backup("create");
         clear();
         return at;
+    }
+
+    /** A reader would fail if retention deleted its first record meanwhile. */
+    private static long firstOffset(HoldfastClient of) {
+        return of.topics().offset(TopicPartition.of("larger", 0), Position.earliest());
     }
 
     private static void await(BooleanSupplier condition) {
