@@ -1,5 +1,4 @@
 package io.holdfast.protocols.rabbitmq.amqp;
-import java.nio.ByteBuffer;
 
 import com.google.common.primitives.Bytes;
 import com.rabbitmq.client.AMQP;
@@ -12,6 +11,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
