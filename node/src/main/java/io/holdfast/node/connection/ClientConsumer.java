@@ -91,7 +91,7 @@ public final class ClientConsumer {
             }
             held.settled().sample(seconds);
         }
-        if ((isCancelled || (identity.getPolls() && nowMs - polledMs > POLL_PAUSE_MS_MAX)) && heldCount() <= 0) {
+        if (hasEnded() || (identity.getPolls() && nowMs - polledMs > POLL_PAUSE_MS_MAX && heldCount() <= 0)) {
             connection.consumers().remove(this);
         }
     }
