@@ -41,7 +41,7 @@
     <protoc-gen-grpc.version>1.86.0</protoc-gen-grpc.version>
     <netty.version>4.2.22.Final</netty.version>
     <rocksdb.version>11.14.0</rocksdb.version>
-    <!-- Empty: the jar for all platforms, 92 MB. The launcher sets linux64, 32 MB. -->
+    <!-- Empty: the jar for all platforms, 101 MB. The launcher sets linux64, 36 MB. -->
     <rocksdb.classifier></rocksdb.classifier>
     <metrics.version>4.2.40</metrics.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -56,6 +56,7 @@
     <activemq.version>6.4.1</activemq.version>
     <camel.version>4.22.3</camel.version>
     <pulsar.version>5.0.2</pulsar.version>
+    <bookkeeper.version>4.18.2</bookkeeper.version>
     <rocketmq.version>5.5.1</rocketmq.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>5.14.5</junit.version>
@@ -313,11 +314,11 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>org.apache.bookkeeper</groupId><artifactId>bookkeeper-common-allocator</artifactId><version>4.18.2</version>
+        <groupId>org.apache.bookkeeper</groupId><artifactId>bookkeeper-common-allocator</artifactId><version>${bookkeeper.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>org.apache.bookkeeper</groupId><artifactId>native-library-common</artifactId><version>4.18.2</version>
+        <groupId>org.apache.bookkeeper</groupId><artifactId>native-library-common</artifactId><version>${bookkeeper.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
@@ -325,7 +326,7 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency>
-        <groupId>org.apache.bookkeeper</groupId><artifactId>circe-checksum</artifactId><version>4.18.2</version>
+        <groupId>org.apache.bookkeeper</groupId><artifactId>circe-checksum</artifactId><version>${bookkeeper.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>io.airlift</groupId><artifactId>aircompressor</artifactId><version>2.0.3</version></dependency>

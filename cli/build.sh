@@ -58,7 +58,7 @@ update() {
 
 main=$home/target/launcher/cli
 modules="proto record storage consensus client node protocols bench cli"
-update "building; the first time this downloads 140 MB"
+update "building; the first time this downloads 180 MB"
 
 # The fault-injection tests are a module of their own; most people never need them. Their jars follow the main ones on the class path, so
 # the archive of classes stays valid.
