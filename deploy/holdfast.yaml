@@ -209,8 +209,8 @@ groups:
   # 32 KiB of the JVM's heap, but 5,000 to 25,000.
   per-shard: 0
   # The cluster deletes a consumer group, with its offsets, that has had no members and no commits for this time. The time
-  # starts again when another process coordinates the group. A group for which a topic keeps records never expires. 0s: groups
-  # expire only in a shard that has reached 80% of per-shard.
+  # starts again when another process coordinates the group. A group for which a topic keeps records never expires. 0s: a
+  # group with offsets never expires.
   idle-expiry: 0s
 
 transactions:

@@ -1,6 +1,7 @@
 package io.holdfast.node.consumer;
 
 import com.google.common.collect.Sets;
+import com.google.common.util.concurrent.RateLimiter;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.UnusedGroup;
 import io.holdfast.consensus.metadata.MetadataImage;
@@ -25,6 +26,8 @@ final class GroupExpiry implements AutoCloseable {
     /** Shorter than the usual time to hibernate: a deletion that only woke its shard succeeds in the next round. */
     private static final long ROUND_MS = 10_000;
 
+    private static final long WARNING_SECONDS = 3_600;
+
     private final ClusterState state;
     private final GroupShards shards;
     private final LocalShards local;
@@ -32,6 +35,7 @@ final class GroupExpiry implements AutoCloseable {
     private final Duration expiry;
     private final int crowdedFrom;
     private final Map<GroupId, IdleGroups> idle = new HashMap<>();
+    private final RateLimiter warnings = RateLimiter.create(1.0 / WARNING_SECONDS);
     private final RepeatedTask rounds;
 
     GroupExpiry(NodeContext node, GroupShards shards, LocalShards local, OutsideMembers outside) {
@@ -70,6 +74,12 @@ final class GroupExpiry implements AutoCloseable {
         if (expiry.isZero() && !isCrowded) {
             idle.remove(shard);
             return List.of();
+        }
+        if (expiry.isZero() && warnings.tryAcquire()) {
+            LOG.warn(
+                    "delete unused consumer groups, set groups.idle-expiry, or raise groups.per-shard: a shard has {} groups,"
+                            + " and refuses new ones when it is full",
+                    replica.consumerGroups().size());
         }
         MetadataImage image = state.image();
         List<UnusedGroup> unused = replica.consumerGroups().unused().stream()

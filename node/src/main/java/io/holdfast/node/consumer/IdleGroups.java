@@ -13,16 +13,13 @@ import java.util.function.Predicate;
  * starts again and groups expire later, never earlier. Not thread-safe.
  */
 final class IdleGroups {
-    /** In a crowded shard. Kafka keeps the offsets of unused groups as long. */
-    private static final Duration CROWDED_WITH_OFFSETS = Duration.ofDays(7);
-
     private static final Duration CROWDED_WITHOUT_OFFSETS = Duration.ofMinutes(1);
 
     private final Duration expiry;
     private Map<UnusedGroup, Long> sinceNanos = Map.of();
     private final Tenure seen = new Tenure();
 
-    /** @param expiry zero: groups expire only in a crowded shard */
+    /** @param expiry zero: only groups without offsets expire, and only in a crowded shard */
     IdleGroups(Duration expiry) {
         this.expiry = expiry;
     }
@@ -48,12 +45,7 @@ final class IdleGroups {
                 .filter(group -> {
                     Duration idle = Duration.ofNanos(nowNanos - since.getOrDefault(group, nowNanos));
                     return (!expiry.isZero() && idle.compareTo(expiry) >= 0)
-                            || (isCrowded
-                                    && idle.compareTo(
-                                                    hasOffsets.test(group)
-                                                            ? CROWDED_WITH_OFFSETS
-                                                            : CROWDED_WITHOUT_OFFSETS)
-                                            >= 0);
+                            || (isCrowded && idle.compareTo(CROWDED_WITHOUT_OFFSETS) >= 0 && !hasOffsets.test(group));
                 })
                 .toList();
     }

@@ -21,12 +21,20 @@ class IdleGroupsTest {
     }
 
     @Test
-    void shouldExpireNothingByDefaultUntilTheShardIsCrowded() {
+    void shouldExpireByDefaultOnlyGroupsWithoutOffsetsInACrowdedShard() {
         IdleGroups idle = new IdleGroups(Duration.ZERO);
         assertThat(expired(idle, true, 0, WITH_OFFSETS, BARE)).isEmpty();
         assertThat(expired(idle, true, 6, WITH_OFFSETS, BARE)).containsExactly(BARE);
         assertThat(expired(idle, false, 7, WITH_OFFSETS, BARE)).isEmpty();
-        assertThat(expired(idle, true, 7, WITH_OFFSETS)).containsExactly(WITH_OFFSETS);
+        assertThat(expired(idle, true, 3650, WITH_OFFSETS)).isEmpty();
+    }
+
+    @Test
+    void shouldKeepOffsetsForTheChosenTimeInACrowdedShard() {
+        IdleGroups idle = new IdleGroups(Duration.ofDays(30));
+        assertThat(expired(idle, true, 0, WITH_OFFSETS)).isEmpty();
+        assertThat(expired(idle, true, 29, WITH_OFFSETS)).isEmpty();
+        assertThat(expired(idle, true, 30, WITH_OFFSETS)).containsExactly(WITH_OFFSETS);
     }
 
     @Test
