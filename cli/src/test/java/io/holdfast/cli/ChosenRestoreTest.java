@@ -718,6 +718,28 @@ class ChosenRestoreTest {
         assertThat(client.streams().describe("work").records()).isEqualTo(3);
     }
 
+    @Test
+    void shouldKeepTheWaitingJobOfAQueueThatDropsItsOldest() {
+        client.topics().create("work", TopicConfig.builder().build());
+        client.queueGroups()
+                .create("work", "g", QueueGroupConfig.builder().backlogMax(3L).build());
+        write("work", "a", "b", "c");
+        backup("create");
+        QueueLeases leases = client.queueLeases("work", "g", "worker");
+        leases.poll(3, Duration.ofSeconds(30), null).stream()
+                .skip(1)
+                .forEach(job -> leases.settle(job, Settlement.Outcome.ACCEPT, null, ""));
+        write("work", "d", "e");
+        Instant at = moment();
+        backup("create");
+        clear();
+
+        backup("restore", "--at=" + at);
+
+        assertThat(client.queueLeases("work", "g", "worker").poll(10, Duration.ofSeconds(30), null))
+                .hasSize(5);
+    }
+
     /** Returns a time between two backups. The first job waits, and two others were finished and replaced since the first backup. */
     private Instant backUpFinishedJobs() {
         client.topics().create("work", TopicConfig.builder().stream(THREE_JOBS).build());

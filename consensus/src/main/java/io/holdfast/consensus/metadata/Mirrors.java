@@ -5,6 +5,7 @@ import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.record.BackupSources;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.Mirror;
 import io.holdfast.v1.MirrorRole;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,12 @@ public final class Mirrors {
                 && isReadOnly(topic)
                 && !topic.getMirror().getSource().isEmpty()
                 && !isRestoring(topic);
+    }
+
+    /** Whether a copy's records are newer than the positions of its groups, so that it cannot tell which of them were finished. */
+    public static boolean hasNewerLog(Mirror mirror) {
+        boolean isForced = mirror.getSkip() > 0 && !mirror.getSource().isEmpty();
+        return isForced || BackupSources.hasNewerLog(mirror.getSource());
     }
 
     /** Whether the source decides the group's position. Such a group delivers, pushes and expires nothing. */

@@ -8,11 +8,13 @@ import io.holdfast.consensus.consumer.ReplicaConsumerGroups;
 import io.holdfast.consensus.dedup.DedupTable;
 import io.holdfast.consensus.dedup.MessageId;
 import io.holdfast.consensus.dedup.ReplicaMessageIds;
+import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.producer.ProducerTable;
 import io.holdfast.consensus.producer.ReplicaProducers;
 import io.holdfast.consensus.proposal.AppendResult;
 import io.holdfast.consensus.proposal.BatchAppend;
+import io.holdfast.consensus.queue.QueuePartition;
 import io.holdfast.consensus.queue.QueueResources;
 import io.holdfast.consensus.queue.ReplicaQueues;
 import io.holdfast.consensus.queue.state.QueueTable;
@@ -80,6 +82,7 @@ public record PartitionComponents(
                 replica,
                 topics,
                 TopicRole.COPY::isOf,
+                Mirrors::hasNewerLog,
                 () -> replica.log().mirror().getPromotedAt());
         ReplicaTier tier = new ReplicaTier(replica, objects);
         return List.<ReplicaComponent>of(
@@ -87,7 +90,7 @@ public record PartitionComponents(
                 subjects,
                 stream,
                 new ReplicaProducers(replica),
-                new ReplicaQueues(replica, subjects, stream, queues),
+                new ReplicaQueues(replica, subjects, stream, queues, () -> copied(replica)),
                 new ReplicaConsumerGroups(replica, consumerGroups),
                 new ReplicaSchedule(replica, schedules, (record, windowMs) -> append(replica, record, windowMs)),
                 new ReplicaMessageIds(replica),
@@ -98,6 +101,14 @@ public record PartitionComponents(
                 new ReplicaRelay(replica),
                 new ReplicaTransactions(replica),
                 new ReplicaCompaction(replica));
+    }
+
+    private QueuePartition.Copied copied(PartitionReplica replica) {
+        TopicRow topic = topics.apply(replica.group().group().topicId());
+        return topic == null || topic.getMirror().getSource().isEmpty() // a topic that was only demoted is no copy
+                ? new QueuePartition.Copied(0, false)
+                : new QueuePartition.Copied(
+                        replica.log().mirror().getPromotedAt(), Mirrors.hasNewerLog(topic.getMirror()));
     }
 
     private static CompletableFuture<Long> append(

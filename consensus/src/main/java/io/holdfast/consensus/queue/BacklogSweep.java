@@ -244,6 +244,9 @@ final class BacklogSweep {
         List<StatusRange> backlog = ask(state -> Backlog.ranges(state, end));
         long extraRecords = backlog.stream().mapToLong(StatusRange::length).sum() - rules.recordsMax();
         long extraBytes = rules.limitsBytes() ? sizes.sum(backlog) - rules.bytesMax() : 0;
+        if ((extraRecords > 0 || extraBytes > 0) && sparesCopied(backlog)) {
+            return List.of();
+        }
         List<OffsetRange> oldest = new ArrayList<>();
         for (StatusRange run : backlog) {
             long to = run.from() + Math.max(0, Math.min(run.length(), extraRecords));
@@ -258,6 +261,30 @@ final class BacklogSweep {
             oldest.add(DropOperations.range(run.from(), to));
         }
         return oldest;
+    }
+
+    /**
+     * A copy can have records that its original has finished, and cannot tell which. So all stay until the later records alone exceed a
+     * limit, as they then would have in the original. Copied records beyond the limits show that the original was such a copy itself.
+     */
+    private boolean sparesCopied(List<StatusRange> backlog) {
+        QueuePartition.Copied copied = partition.copied();
+        return (copied.areNewer() || exceedsLimits(backlog, 0, copied.end()))
+                && !exceedsLimits(backlog, copied.end(), Long.MAX_VALUE);
+    }
+
+    private boolean exceedsLimits(List<StatusRange> backlog, long from, long to) {
+        long count = 0;
+        long bytes = 0;
+        for (StatusRange run : backlog) {
+            long first = Math.max(from, run.from());
+            long end = Math.min(to, run.to());
+            if (first < end) {
+                count += end - first;
+                bytes += rules.limitsBytes() ? sizes.between(first, end) : 0;
+            }
+        }
+        return count > rules.recordsMax() || bytes > rules.bytesMax();
     }
 
     /** @param until the offset after the last record that the operations name */

@@ -48,6 +48,16 @@ public interface QueuePartition extends Leadership {
     /** Whether the topic is a stream that no longer has this record. */
     boolean isRemoved(long offset);
 
+    /**
+     * The records that a restore or a mirror has copied.
+     *
+     * @param end 0 if there are none
+     * @param areNewer whether they are newer than the positions of the groups, as after a forced promotion
+     */
+    record Copied(long end, boolean areNewer) {}
+
+    Copied copied();
+
     /** Index of the last Raft entry that this replica has applied. */
     long appliedIndex();
 

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The queue groups of a replica. Gives {@link QueueCoordinator} access to the replica, and answers members of a hibernated partition. A
@@ -48,12 +49,19 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
     private final Executor executor;
     private final ReplicaSubjects subjects;
     private final ReplicaStream stream;
+    private final Supplier<Copied> copied;
 
     /** Until this time, a closed replica may be about to hibernate. */
     private volatile long closingUntilNanos;
 
-    public ReplicaQueues(Replica replica, ReplicaSubjects subjects, ReplicaStream stream, QueueResources resources) {
+    public ReplicaQueues(
+            Replica replica,
+            ReplicaSubjects subjects,
+            ReplicaStream stream,
+            QueueResources resources,
+            Supplier<Copied> copied) {
         super(replica);
+        this.copied = copied;
         this.stream = stream;
         this.subjects = subjects;
         coordinator = new QueueCoordinator(this, resources);
@@ -224,6 +232,11 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
     @Override
     public boolean isRemoved(long offset) {
         return stream.isStream() && !stream.search(search -> search.has(offset));
+    }
+
+    @Override
+    public Copied copied() {
+        return copied.get();
     }
 
     @Override

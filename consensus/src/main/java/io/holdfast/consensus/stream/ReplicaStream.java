@@ -13,7 +13,6 @@ import io.holdfast.internal.v1.StreamRefusal;
 import io.holdfast.internal.v1.StreamReply;
 import io.holdfast.internal.v1.StreamRules;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.record.BackupSources;
 import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
@@ -52,6 +51,7 @@ public final class ReplicaStream implements ReplicaComponent {
     private final Replica replica;
     private final LongFunction<@Nullable TopicRow> topics;
     private final Predicate<TopicRow> isReadOnly;
+    private final Predicate<Mirror> hasNewerLog;
     private final LongSupplier promotedAt;
 
     /** Null until the node knows the topic. */
@@ -65,10 +65,12 @@ public final class ReplicaStream implements ReplicaComponent {
             Replica replica,
             LongFunction<@Nullable TopicRow> topics,
             Predicate<TopicRow> isReadOnly,
+            Predicate<Mirror> hasNewerLog,
             LongSupplier promotedAt) {
         this.replica = replica;
         this.topics = topics;
         this.isReadOnly = isReadOnly;
+        this.hasNewerLog = hasNewerLog;
         this.promotedAt = promotedAt;
     }
 
@@ -106,14 +108,12 @@ public final class ReplicaStream implements ReplicaComponent {
 
     /** Takes no lock, because each entry needs the rules. */
     private StreamConfig withRoomForCopiedJobs(StreamConfig set, Mirror mirror) {
-        boolean isForced = mirror.getSkip() > 0 && !mirror.getSource().isEmpty();
-        boolean isLogNewer = isForced || BackupSources.hasNewerLog(mirror.getSource());
         AtomicReference<CopiedJobs> jobs = new AtomicReference<>();
         replica.number(StreamTable.TYPE, table -> {
             jobs.set(table.jobs());
             return 0;
         });
-        return Objects.requireNonNull(jobs.get()).withRoom(set, promotedAt.getAsLong(), isLogNewer);
+        return Objects.requireNonNull(jobs.get()).withRoom(set, promotedAt.getAsLong(), hasNewerLog.test(mirror));
     }
 
     @Override

@@ -17,6 +17,8 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BacklogSweepTest {
     private final TestBacklog group = new TestBacklog();
@@ -275,6 +277,27 @@ class BacklogSweepTest {
 
         assertThat(group.deaths()).containsExactly("2 maxlen", "0 maxlen");
         assertThat(group.take(5)).containsExactly(1L, 4L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3, true, 3, 0", // the original may have finished some of them
+        "3, true, 4, 4", // it would have dropped them all
+        "5, false, 3, 0", // it was such a copy itself
+        "5, false, 4, 6",
+        "3, false, 1, 1"
+    })
+    void shouldKeepCopiedRecordsThatTheOriginalMayHaveKept(int copied, boolean areNewer, int later, long firstKept) {
+        for (boolean limitsBytes : List.of(false, true)) {
+            TestBacklog copy = new TestBacklog();
+            copy.config.setBacklogMax(limitsBytes ? 100 : 3).setBacklogBytesMax(limitsBytes ? 30 : 1000);
+            copy.partition.copied = new QueuePartition.Copied(copied, areNewer);
+            copy.append(copied + later);
+
+            assertThat(copy.take(20))
+                    .isEqualTo(
+                            LongStream.range(firstKept, copied + later).boxed().toList());
+        }
     }
 
     @Test

@@ -86,6 +86,7 @@ final class FakePartition implements QueuePartition {
     /** A search that comes to this offset fails. */
     long damaged = -1;
 
+    Copied copied = new Copied(0, false);
     long term = 1;
     long reads;
     private long appliedIndex;
@@ -283,6 +284,11 @@ final class FakePartition implements QueuePartition {
     @Override
     public boolean isRemoved(long offset) {
         return false;
+    }
+
+    @Override
+    public Copied copied() {
+        return copied;
     }
 
     @Override
