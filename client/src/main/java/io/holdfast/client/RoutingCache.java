@@ -150,7 +150,8 @@ final class RoutingCache implements AutoCloseable {
             if (left <= 0) {
                 throw known
                         ? HoldfastException.notApplied(
-                                ErrorReason.TOPIC_NOT_FOUND, "create topic '" + topic + "' first: it does not exist")
+                                ErrorReason.UNAVAILABLE,
+                                "allow more time: the client does not know yet whether topic '" + topic + "' exists")
                         : watch.noneAnswers();
             }
             try {

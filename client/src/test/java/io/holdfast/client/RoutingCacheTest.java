@@ -115,9 +115,16 @@ class RoutingCacheTest {
     @Test
     void shouldForgetATopicThatIsGone() throws Exception {
         try (RoutingCache cache = told(routes("c", 7, "gone", 1), routes("c", 8, "new", 1))) {
-            assertThatThrownBy(() -> cache.partitions(
-                            "gone", Duration.ZERO, topic -> CompletableFuture.completedFuture(Optional.empty())))
-                    .hasMessageContaining("does not exist");
+            assertThat(cache.partitionsIfKnown("gone")).isZero();
+        }
+    }
+
+    @Test
+    void shouldNotDenyATopicBeforeANodeHas() throws Exception {
+        try (RoutingCache cache = told(routes("c", 7, "old", 1))) {
+            assertThatThrownBy(() -> cache.partitions("new", Duration.ZERO, topic -> new CompletableFuture<>()))
+                    .isInstanceOfSatisfying(
+                            HoldfastException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.UNAVAILABLE));
         }
     }
 
