@@ -3,6 +3,7 @@ package io.holdfast.chaos;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.rabbitmq.client.Channel;
 import io.holdfast.client.ConsumerGroupConfig;
@@ -25,7 +26,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -180,6 +184,45 @@ class SkippedOffsetsIT extends AmqpCluster {
         assertThat(readWithKafka("limited", 1)).containsExactly("after");
     }
 
+    /** kafkajs and kafka-python 2.0 wait before the offsets of aborted records, and commit there. */
+    @Test
+    void shouldContinueBeforeAbortedRecordsThatWereDeleted() {
+        create("aborted");
+        try (Producer producer = client.newProducer()) {
+            producer.send(ProducerRecord.of("aborted", null, "before".getBytes(UTF_8)))
+                    .join();
+            for (long end = 2; end <= 3; end++) {
+                abortOne("aborted");
+                long stable = end;
+                RunningCluster.await(
+                        "the abort",
+                        PATIENCE,
+                        () -> client.topics()
+                                        .offsets("aborted", Position.latest())
+                                        .get(0)
+                                == stable);
+                client.topics().trim(TopicPartition.of("aborted", 0), end);
+            }
+            producer.send(ProducerRecord.of("aborted", null, "after".getBytes(UTF_8)))
+                    .join();
+        }
+
+        assertThat(start("aborted")).isEqualTo(3);
+        assertThat(readWithKafka("aborted", 1)).containsExactly("after");
+        assertThatThrownBy(() -> readWithKafka("aborted", 0)).isInstanceOf(OffsetOutOfRangeException.class);
+    }
+
+    private static void abortOne(String topic) {
+        Map<String, Object> settings = Map.of("bootstrap.servers", cluster.kafkaAddress(2), "transactional.id", topic);
+        try (var kafka = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            kafka.initTransactions();
+            kafka.beginTransaction();
+            kafka.send(new org.apache.kafka.clients.producer.ProducerRecord<>(topic, "aborted"));
+            kafka.flush();
+            kafka.abortTransaction();
+        }
+    }
+
     private static long start(String topic) {
         return client.topics().offsets(topic, Position.earliest()).get(0);
     }
@@ -189,7 +232,7 @@ class SkippedOffsetsIT extends AmqpCluster {
         var partition = new org.apache.kafka.common.TopicPartition(topic, 0);
         List<String> values = new ArrayList<>();
         try (KafkaConsumer<String, String> kafka = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", cluster.kafkaAddress(2)),
+                Map.of("bootstrap.servers", cluster.kafkaAddress(2), "auto.offset.reset", "none"),
                 new StringDeserializer(),
                 new StringDeserializer())) {
             kafka.assign(List.of(partition));

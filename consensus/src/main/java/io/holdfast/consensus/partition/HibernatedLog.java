@@ -42,6 +42,7 @@ final class HibernatedLog implements Closeable {
     private final long rowsGeneration;
     private final CompactionState compaction;
     private final SkippedOffsets skipped;
+    private final TrimmedGap trimmedGap;
     private final MirrorState mirror;
     private final long firstOffset;
     private final long stableOffset;
@@ -69,6 +70,7 @@ final class HibernatedLog implements Closeable {
         this.checkpoint = stored == null ? LogCheckpoint.EMPTY : CheckpointRows.toLog(stored);
         this.compaction = stored == null ? CompactionState.getDefaultInstance() : stored.getCompaction();
         this.skipped = stored == null ? SkippedOffsets.NONE : SkippedOffsets.of(stored.getSkippedList());
+        this.trimmedGap = stored == null ? TrimmedGap.NONE : TrimmedGap.of(stored);
         this.mirror = stored == null ? MirrorState.getDefaultInstance() : stored.getMirror();
         this.rowsGeneration = stored == null ? 0 : stored.getRowsGeneration();
         this.firstOffset =
@@ -155,6 +157,10 @@ final class HibernatedLog implements Closeable {
 
     MirrorState mirror() {
         return mirror;
+    }
+
+    TrimmedGap trimmedGap() {
+        return trimmedGap;
     }
 
     SkippedOffsets skipped() {

@@ -12,7 +12,6 @@ import io.holdfast.internal.v1.SplitCommand;
 import io.holdfast.internal.v1.TierCommand;
 import io.holdfast.internal.v1.TrimCommand;
 import io.holdfast.v1.ErrorReason;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -30,30 +29,35 @@ public final class LogCommands {
         this.replica = replica;
     }
 
-    /** Deletes the records before this offset. Completes with the log's new start offset. */
-    public CompletableFuture<Long> trim(long beforeOffset) {
-        return trim(beforeOffset, List.of());
+    /** Deletes the records before this offset. See {@link #trim(TrimCommand, boolean)}. */
+    public CompletableFuture<Long> trim(long beforeOffset, boolean namesGap) {
+        return trim(TrimCommand.newBuilder().setBeforeOffset(beforeOffset).build(), namesGap);
     }
 
     /**
-     * Deletes the records before this offset, except for those that queue groups need. A record counts that a group gets back before the
-     * command is applied, because it is redriven or the group moves back. Completes with the log's new start offset.
+     * Deletes records, except for those that the command spares when it is applied. Completes with the log's new start offset.
+     *
+     * @param namesGap whether the cluster has feature level 5, which a {@link TrimmedGap} needs
      */
-    public CompletableFuture<Long> trim(long beforeOffset, Collection<Long> queueGroupIds) {
-        return trim(TrimCommand.newBuilder()
-                .setBeforeOffset(beforeOffset)
-                .addAllQueueGroupIds(queueGroupIds)
-                .build());
-    }
-
-    /** Deletes records, except for those that the command spares when it is applied. Completes with the log's new start offset. */
-    public CompletableFuture<Long> trim(TrimCommand trim) {
+    public CompletableFuture<Long> trim(TrimCommand trim, boolean namesGap) {
         try {
             checkTrim(trim.getBeforeOffset());
         } catch (Refusal outOfRange) {
             return CompletableFuture.failedFuture(outOfRange);
         }
-        return propose(entry -> entry.setTrim(trim)).thenApply(PartitionReply::getLogStartOffset);
+        TrimCommand command = namesGap ? withGap(trim) : trim;
+        return propose(entry -> entry.setTrim(command)).thenApply(PartitionReply::getLogStartOffset);
+    }
+
+    private TrimCommand withGap(TrimCommand trim) {
+        try {
+            long recordsEnd = replica.log().recordsEnd(trim.getBeforeOffset());
+            return recordsEnd < trim.getBeforeOffset()
+                    ? trim.toBuilder().setGapFrom(recordsEnd).build()
+                    : trim;
+        } catch (Refusal unreadable) { // a trim must be able to delete damaged records and missing objects
+            return trim;
+        }
     }
 
     /** @throws Refusal unless readers can reach this offset */

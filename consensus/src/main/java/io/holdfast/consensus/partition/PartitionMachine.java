@@ -381,6 +381,10 @@ final class PartitionMachine extends GroupMachine {
         return state().mirror();
     }
 
+    TrimmedGap trimmedGap() {
+        return state().trimmedGap();
+    }
+
     SkippedOffsets skipped() {
         return state().skipped();
     }

@@ -82,6 +82,7 @@ final class PartitionState {
     private SplitState split;
     private volatile CompactionState compaction;
     private volatile SkippedOffsets skipped;
+    private volatile TrimmedGap trimmedGap;
 
     /** Loads the state that was stored with a checkpoint. A partition without a checkpoint passes the default instance. */
     PartitionState(PartitionCheckpoint checkpoint, CheckpointRows rows) throws IOException {
@@ -106,6 +107,7 @@ final class PartitionState {
         split = checkpoint.getSplit();
         compaction = checkpoint.getCompaction();
         skipped = SkippedOffsets.of(checkpoint.getSkippedList());
+        trimmedGap = TrimmedGap.of(checkpoint);
         table(QueueTable.TYPE).setSkipped(skipped);
         admission.setKeysVersion(split.getVersion());
     }
@@ -131,6 +133,7 @@ final class PartitionState {
                 .setRowsGeneration(rowsGeneration)
                 .setSplit(split)
                 .addAllSkipped(skipped.bounds())
+                .addAllTrimmedGap(trimmedGap.bounds())
                 .setCompaction(compaction);
         if (mirror.state().getEpoch() > 0) {
             checkpoint.setMirror(mirror.state());
@@ -196,7 +199,7 @@ final class PartitionState {
         }
         switch (command.getCommandCase()) {
             case APPEND -> append(id, command.getAppend(), log, reply);
-            case TRIM -> trim(log, table(QueueTable.TYPE).limit(command.getTrim()));
+            case TRIM -> trim(command.getTrim(), log);
             case SPLIT -> reply.setSplitOffset(split(command.getSplit().getVersion(), log));
             case MIRROR_FENCE -> mirror.fence(command.getMirrorFence(), log, nowMs);
             case MIRROR_DISCARD -> mirror.discard(command.getMirrorDiscard(), log, nowMs);
@@ -328,6 +331,14 @@ final class PartitionState {
         }
     }
 
+    private void trim(TrimCommand trim, PartitionLog log) throws IOException {
+        long before = table(QueueTable.TYPE).limit(trim);
+        if (trim.hasGapFrom()) { // first, because readers take no lock
+            trimmedGap = trimmedGap.after(trim.getGapFrom(), before);
+        }
+        trim(log, before);
+    }
+
     /** Deletes the records before an offset, from the tier and from the local log. */
     void trim(PartitionLog log, long beforeOffset) throws IOException {
         long before = Math.min(beforeOffset, stableOffset(log.nextOffset()));
@@ -447,6 +458,11 @@ final class PartitionState {
     /** Any thread. */
     SkippedOffsets skipped() {
         return skipped;
+    }
+
+    /** Any thread. */
+    TrimmedGap trimmedGap() {
+        return trimmedGap;
     }
 
     /** How far the log has been compacted. */

@@ -78,6 +78,13 @@ public final class ReplicaLog implements ReadableLog {
                 return beforeDamage(offset, untilOffset, bytesMax);
             }
         } catch (OffsetOutOfRangeException e) {
+            long start = firstOffset();
+            if (replica.ask(PartitionMachine::trimmedGap, HibernatedLog::trimmedGap)
+                    .leadsTo(start, offset)) {
+                return untilOffset <= start
+                        ? LogSlice.empty(Math.max(offset, untilOffset))
+                        : read(start, untilOffset, bytesMax, memory);
+            }
             return offloaded(offset, untilOffset, bytesMax, memory); // they can have moved during the read
         } catch (IOException e) {
             throw damaged(e);

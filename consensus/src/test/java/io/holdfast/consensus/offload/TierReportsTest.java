@@ -149,7 +149,7 @@ class TierReportsTest {
     @Test
     void shouldFinishAnUploadThatRetentionHasEntered() throws IOException {
         uploadThrough(storeThat(put -> {
-            tier.replica.commands().trim(3).join();
+            tier.replica.commands().trim(3, true).join();
             put.run();
         }));
 
@@ -170,7 +170,7 @@ class TierReportsTest {
         assertThat(tier.log.offsetKeeping(15_000)).isEqualTo(10);
         assertThat(tier.replica
                         .commands()
-                        .trim(tier.log.lowerBoundAt(tier.appendMs.get(24L)))
+                        .trim(tier.log.lowerBoundAt(tier.appendMs.get(24L)), true)
                         .join())
                 .isEqualTo(24);
         assertThat(tier.replica.tier().status().getGarbageObjects()).isEqualTo(2);
@@ -225,13 +225,30 @@ class TierReportsTest {
                 .restore(11L, 1000, tier.clockMs.get(), List.of(), true)
                 .join();
         tier.append(2, 1000);
-        tier.replica.commands().trim(0).join();
+        tier.replica.commands().trim(0, true).join();
 
         assertThat(tier.log.lowerBoundAt(0)).isZero();
         assertThat(downloaded(() -> tier.log.offsetAt(tier.appendMs.get(4L)))).isEqualTo(4);
         assertThat(tier.log.offsetKeeping(3 << 19)).isZero();
         assertThat(tier.log.recordsEnd(1000)).isEqualTo(11);
         assertThat(tier.readAll(ALL)).hasSize(13).endsWith(10L, 1000L, 1001L);
+    }
+
+    @Test
+    void shouldContinueAReaderAfterTheTrimOfAnObjectThatEndsInAGap() throws IOException {
+        tier.replica
+                .commands()
+                .restore(10L, 1000, tier.clockMs.get(), List.of(), true)
+                .join();
+        tier.offload(ALL);
+        tier.append(2, 1000);
+        assertThat(tier.log.localStart()).isEqualTo(1000);
+        tier.offload(ALL);
+
+        tier.replica.commands().trim(1000, true).join();
+
+        assertThat(downloaded(() -> tier.log.read(10, 1002, ALL).nextOffset())).isEqualTo(1002);
+        assertThatThrownBy(() -> tier.log.read(9, 1002, ALL)).hasMessageContaining("offset 9 is not in the log");
     }
 
     @Test

@@ -90,8 +90,16 @@ class QueueGroupRestartTest {
                     0,
                     QueueOperation.newBuilder().setSeek(QueueSeek.newBuilder().setOffset(1)));
 
-            assertThat(replica.commands().trim(3, List.of(GROUP, 6L)).join()).isEqualTo(1);
-            assertThat(replica.commands().trim(3).join())
+            assertThat(replica.commands()
+                            .trim(
+                                    TrimCommand.newBuilder()
+                                            .setBeforeOffset(3)
+                                            .addAllQueueGroupIds(List.of(GROUP, 6L))
+                                            .build(),
+                                    true)
+                            .join())
+                    .isEqualTo(1);
+            assertThat(replica.commands().trim(3, true).join())
                     .as("if an operator says so")
                     .isEqualTo(3);
         }
@@ -158,11 +166,11 @@ class QueueGroupRestartTest {
 
             TrimCommand.Builder trim = TrimCommand.newBuilder().setBeforeOffset(6);
             assertThat(replica.commands()
-                            .trim(trim.setSparesSnapshotsFrom(0).build())
+                            .trim(trim.setSparesSnapshotsFrom(0).build(), true)
                             .join())
                     .isEqualTo(1);
             assertThat(replica.commands()
-                            .trim(trim.setSparesSnapshotsFrom(4).build())
+                            .trim(trim.setSparesSnapshotsFrom(4).build(), true)
                             .join())
                     .as("if the size limit says so")
                     .isEqualTo(4);

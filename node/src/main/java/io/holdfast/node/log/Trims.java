@@ -1,6 +1,7 @@
 package io.holdfast.node.log;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.deletion.Cause;
@@ -36,6 +37,6 @@ public final class Trims {
                             + hold.holder().text(),
                     PAUSE);
         });
-        return replica.commands().trim(beforeOffset);
+        return replica.commands().trim(beforeOffset, node.state().image().supports(FeatureLevel.FIFTH));
     }
 }

@@ -240,9 +240,12 @@ public final class Retention implements AutoCloseable {
                     return trim == null
                             ? CompletableFuture.completedFuture(0L)
                             : replica.commands()
-                                    .trim(trim.toBuilder()
-                                            .setBeforeOffset(Math.min(trim.getBeforeOffset(), candidate.limit()))
-                                            .build());
+                                    .trim(
+                                            trim.toBuilder()
+                                                    .setBeforeOffset(
+                                                            Math.min(trim.getBeforeOffset(), candidate.limit()))
+                                                    .build(),
+                                            state.image().supports(FeatureLevel.FIFTH));
                 })
                 .exceptionally(failure -> {
                     LOG.debug("could not trim {} yet: {}", replica.group().group(), failure.getMessage());
