@@ -192,6 +192,16 @@ class FixtureWriterTest {
         LocalCluster.deleteTree(StoredTier.PLACE);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void writeDeletions(String engine) throws Exception {
+        writeAroundACheckpoint(
+                engine,
+                "deletions",
+                (client, host) -> new StoredDeletions(client, "checkpoint").write(),
+                (client, host) -> new StoredDeletions(client, "log").write());
+    }
+
     private interface Step {
         void write(HoldfastClient client, String host) throws Exception;
     }

@@ -636,6 +636,26 @@ class FixturesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void shouldOpenDeletionsAndARefusedRestore(String engine) throws Exception {
+        try (Node node = OneNode.start(unzip(5, engine + "-deletions"), host, "partitions.engine=" + engine);
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            new StoredDeletions(client, "checkpoint").assertKept();
+            new StoredDeletions(client, "log").assertKept();
+        }
+    }
+
+    @Test
+    void shouldRestoreTopicsWithTrimmedGaps() throws Exception {
+        try (Node node = OneNode.start(folder.resolve("data"), host);
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            CommandRun.output("backup", "restore", unzip(5, "deletions-backup").toString(), "-a", node.address());
+            new StoredDeletions(client, "checkpoint").assertOffsets();
+            new StoredDeletions(client, "log").assertOffsets();
+        }
+    }
+
     @Test
     void shouldRestoreTopicsThatUseTheTier() throws Exception {
         try (Node node = OneNode.start(folder.resolve("data"), host, "storage.tier-object-size=1KiB");
