@@ -210,7 +210,12 @@ export class Cluster {
   }
 
   async #pause(error: HoldfastError, delayMs: number, signal?: AbortSignal): Promise<void> {
-    this.options.onRetry?.(error);
+    try {
+      this.options.onRetry?.(error);
+    } catch (thrown) {
+      // The call may have taken effect, so only a further attempt can tell its outcome.
+      this.warn('onRetry has thrown an exception', thrown);
+    }
     await sleep(delayMs, undefined, { signal }).catch(() => undefined);
   }
 

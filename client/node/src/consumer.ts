@@ -178,7 +178,7 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
         else if (this.#failure) throw this.#failure;
         else if (member?.assignment) await this.#reassign(member);
         else if (!response || member.isSilent) await this.#changed.wait();
-        else if (response.deleted) member.takeDeletion((deleted) => reportDeleted(deleted, this.options));
+        else if (response.deleted) await member.takeDeletion((deleted) => reportDeleted(deleted, this.options));
         else {
           const records = member.take(sizeMax);
           const unit: Unit = this.#unit = { member, response, last: records[records.length - 1], begunAt: performance.now() };

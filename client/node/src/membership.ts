@@ -85,13 +85,13 @@ export class Membership {
     }
   }
 
-  takeDeletion(report: (deleted: DeletedRecords) => void): void {
+  async takeDeletion(report: (deleted: DeletedRecords) => Promise<void>): Promise<void> {
     const [response] = this.responses;
     const deleted = { topic: response.topic, ...response.deleted! };
     response.deleted = null;
     if (!response.records.length) this.#dropFirst();
     this.#deletions++;
-    report(deleted);
+    await report(deleted);
     this.stream.write({ processedDeletions: this.#deletions });
   }
 

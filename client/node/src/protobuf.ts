@@ -25,10 +25,12 @@ export class ProtobufSerializer<Value = unknown> extends Serializer<Value> {
   protected compile(source: Source): Codec {
     const messages = parseMessages(source);
     const name = this.#message;
-    const written = messages.find(({ type }) => name === undefined || type.fullName.endsWith(`.${name}`));
+    const named = name === undefined ? messages.slice(0, 1) : messages.filter(({ type }) => type.fullName.endsWith(`.${name}`));
+    const [written, ...others] = named.filter(({ path }) => named.every((other) => other.path.length >= path.length));
     return {
       encode(value) {
         if (!written) throw new TypeError(`the schema has no message '${name}'`);
+        if (others.length) throw new TypeError(`set message to one of ${named.map(({ type }) => type.fullName.slice(1)).join(', ')}`);
         const { type, path } = written;
         checkValue(type, value);
         const writer = Writer.create();

@@ -87,12 +87,14 @@ export class Publisher {
   }
 
   async request(subject: string, value: Bytes, options: PublishOptions): Promise<Message> {
-    const record = this.#toApi(subject, value, options);
+    // The caller may change its buffers after this call.
+    const { RequestReply } = SubjectService;
+    const method = withRecords(RequestReply, [RequestReply.requestSerialize({ record: this.#toApi(subject, value, options) })]);
     const { timeoutMs = REQUEST_TIMEOUT_MS, signal } = options;
     const { reply } = await this.cluster.within('request', { timeoutMs, signal }, ({ deadline }) => {
-      const request = () => ({ record, wait: fromMillis(Math.max(1, deadline - now())) });
+      const request = () => ({ wait: fromMillis(Math.max(1, deadline - now())) });
       const patience = { deadline: deadline + GRACE_MS / 2, attemptMs: Infinity, atMostOnce: true, signal };
-      return this.cluster.call(SubjectService.RequestReply, request, patience);
+      return this.cluster.call(method, request, patience);
     });
     return new Message(this, reply!);
   }

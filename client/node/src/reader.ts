@@ -53,7 +53,7 @@ export class Reader extends Receiver implements AsyncIterable<ReceivedRecord> {
         this.#stream = stream;
         request.topicId ||= response.topicId;
         Object.assign(request.nextOffsets!, response.nextOffsets);
-        if (response.deleted) reportDeleted({ topic, ...response.deleted }, this.options);
+        if (response.deleted) await reportDeleted({ topic, ...response.deleted }, this.options);
         for (const record of response.records) {
           if (this.stopped.aborted) return;
           yield fromApi(topic, record);

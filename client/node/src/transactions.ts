@@ -49,19 +49,18 @@ export class Transactions {
   async run<Result>(handler: (transaction: Transaction) => Result | Promise<Result>, options: RunOptions = {}): Promise<Result> {
     // A loop counts an input as processed unless a transaction has taken it, so this comes before all that can fail.
     const taken = takeInput(options?.input);
-    let hasBegun = false;
+    const draft = new Draft(this.cluster);
     try {
       check('the handler', handler, 'function');
       checkOptions(options, { input: 'any', ...WAIT_KINDS });
       const { timeoutMs, signal } = options;
-      const { result, failure } = await wait('the transaction', { timeoutMs, signal }, () => {
-        hasBegun = true;
-        return this.#attempt(handler, taken, signal);
-      });
+      const { result, failure } = await wait('the transaction', { timeoutMs, signal }, () => this.#attempt(handler, draft, taken, signal));
       if (failure) throw failure;
       return result;
     } finally {
-      if (!hasBegun) taken.end('NOT_APPLIED');
+      // A handler that is still running must neither hold the input nor commit later.
+      if (!draft.isSealed) taken.end('NOT_APPLIED');
+      draft.seal();
     }
   }
 
@@ -75,7 +74,7 @@ export class Transactions {
     check('the handler', handler, 'function');
     let fatal: HoldfastError | undefined;
     const step = async (item: ReceivedRecord[] | Delivery, input: Consumer | Delivery) => {
-      const { failure } = await this.#attempt((transaction) => handler(item as never, transaction), takeInput(input));
+      const { failure } = await this.#attempt((transaction) => handler(item as never, transaction), new Draft(this.cluster), takeInput(input));
       if (!failure) return;
       if (canContinueAfter(failure)) {
         this.cluster.warn(`a transaction of ${this.id.name} has failed, so its records can come again`, failure);
@@ -94,18 +93,18 @@ export class Transactions {
   }
 
   /** Throws the exception of the handler, and returns the failure of the commit. */
-  async #attempt<Result>(handler: (transaction: Transaction) => Result | Promise<Result>, { input, end }: TakenInput, signal?: AbortSignal):
-  Promise<{ result: Result; failure?: HoldfastError }> {
-    const draft = new Draft(this.cluster);
+  async #attempt<Result>(handler: (transaction: Transaction) => Result | Promise<Result>, draft: Draft, { input, end }: TakenInput,
+    signal?: AbortSignal): Promise<{ result: Result; failure?: HoldfastError }> {
     try {
       const result = await handler(draft);
       signal?.throwIfAborted();
+      draft.checkOpen();
       const failure = await this.id.commit(draft.seal(), input);
       end(failure?.outcome ?? 'APPLIED');
       return { result, failure };
     } finally {
+      end(draft.isSealed ? 'UNKNOWN' : 'NOT_APPLIED');
       draft.seal();
-      end('NOT_APPLIED');
     }
   }
 }
@@ -121,7 +120,7 @@ class Draft implements Transaction {
 
   send(topic: string, record: ProducerRecord): void {
     check('topic', topic, 'string');
-    if (this.#isSealed) throw new HoldfastError('TRANSACTION_NOT_OPEN', 'await all work inside the handler: its transaction has ended');
+    this.checkOpen();
     const message = toApi(record, topic, this.cluster.hooks);
     if (message.deliverAt) throw new TypeError('a transaction cannot send a scheduled record');
     const { encoded, bytes } = encodeWith(encoder, message);
@@ -135,6 +134,14 @@ class Draft implements Transaction {
     }
     request.records.push(encoded);
     request.bytes += bytes;
+  }
+
+  get isSealed(): boolean {
+    return this.#isSealed;
+  }
+
+  checkOpen(): void {
+    if (this.#isSealed) throw new HoldfastError('TRANSACTION_NOT_OPEN', 'await all work inside the handler: its transaction has ended');
   }
 
   seal(): Publish[] {

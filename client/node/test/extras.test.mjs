@@ -36,6 +36,18 @@ const FORMATS = [
 ];
 
 describe('serializers', { concurrency: true }, () => {
+  test('ProtobufSerializer takes the outermost message with a name, and refuses a choice', async (t) => {
+    const { client, topic } = await newTopic(t);
+    const schema = `syntax = "proto3";
+      message Order { message Item { int32 id = 2; } message Note {} }
+      message Item { int32 id = 1; message Note {} }`;
+    const serialize = (message, value) => new ProtobufSerializer(client, topic, { schema, message }).serialize(value);
+
+    assert.deepEqual([...(await serialize('Item', { id: 7 })).subarray(5)], [2, 2, 8, 7]);
+    assert.deepEqual([...(await serialize('Order.Item', { id: 7 })).subarray(5)], [4, 0, 0, 16, 7]);
+    await assert.rejects(serialize('Note', {}), /Order.Note, Item.Note/);
+  });
+
   for (const [Serializer, options, flags] of FORMATS) {
     test(`${Serializer.name} agrees with the command line`, async (t) => {
       const { client, topic } = await newTopic(t);

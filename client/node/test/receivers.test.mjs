@@ -116,6 +116,9 @@ describe('readers, consumers and workers', { concurrency: true }, () => {
     await client.topics.trim(topic, 0, 3);
 
     await assert.rejects(collect(client.consumer(topic, topic), 1), { reason: 'RECORDS_DELETED' });
+    const onDeleted = async () => assert.fail('not handled');
+    await assert.rejects(collect(client.consumer(topic, topic, { onDeleted }), 1), /not handled/);
+    await assert.rejects(collect(client.consumer(topic, topic), 1), { reason: 'RECORDS_DELETED' });
     const handling = client.consumer(topic, topic, { onDeleted: () => handling.stop() });
     assert.deepEqual(await collect(handling), []);
     await client.producer(topic).sendAll([{ value: '3' }]);

@@ -69,7 +69,8 @@ describe('subjects', { concurrency: true }, () => {
       })();
     }
 
-    const replies = await Promise.all(numbers(10).map((value) => client.request(subject, value, { timeoutMs: 60_000 })));
+    const reused = Buffer.alloc(1);
+    const replies = await Promise.all(numbers(10).map((value) => client.request(subject, reused.fill(value), { timeoutMs: 60_000 })));
 
     assert.deepEqual(replies.map(({ value }) => `${value}`), numbers(10).map((value) => `re ${value}`));
     assert.deepEqual(seen.sort(), numbers(10));

@@ -44,6 +44,42 @@ describe('transactions', { concurrency: true }, () => {
     assert.deepEqual(await results(), numbers(3));
   });
 
+  test('give a consumer its record again after the timeout of a handler, which then cannot commit', async (t) => {
+    const { client, source, target, transactions, results } = await newTransfer(t, 1);
+    const [consumer, hang] = [client.consumer(source, source), Promise.withResolvers()];
+    const hanging = (transaction) => {
+      transaction.send(target, { value: 'late' });
+      return hang.promise;
+    };
+    let attempts = 0;
+
+    for await (const { value } of consumer) {
+      if (++attempts === 1) {
+        await assert.rejects(transactions.run(hanging, { input: consumer, timeoutMs: 10 }), { reason: 'DEADLINE_EXPIRED' });
+      } else {
+        hang.resolve();
+        await transactions.run((transaction) => transaction.send(target, { value }), { input: consumer });
+        consumer.stop();
+      }
+    }
+
+    assert.deepEqual(await results(), ['0']);
+  });
+
+  test('commit although onRetry throws', async (t) => {
+    const proxy = await newProxy(t);
+    const onRetry = () => assert.fail('bug');
+    const { warnings, target, transactions, results } = await newTransfer(t, 0, { addresses: [proxy.address, ADDRESS], onRetry });
+
+    proxy.kill();
+    await transactions.run((transaction) => transaction.send(target, { value: 'once' }));
+    const reader = connectQuietly(t, { addresses: [proxy.address, ADDRESS], onRetry });
+    assert.deepEqual(await stored(reader.client, target), ['once']);
+
+    assert.deepEqual(await results(), ['once']);
+    assert.ok([...warnings, ...reader.warnings].includes('onRetry has thrown an exception: bug'));
+  });
+
   test('give a consumer its record again if the signal has fired before', async (t) => {
     const { client, source, transactions } = await newTransfer(t, 2);
     const [consumer, seen] = [client.consumer(source, source), []];
