@@ -75,9 +75,9 @@ final class GroupExpiry implements AutoCloseable {
             idle.remove(shard);
             return List.of();
         }
-        if (expiry.isZero() && warnings.tryAcquire()) {
+        if (isCrowded && warnings.tryAcquire()) {
             LOG.warn(
-                    "delete unused consumer groups, set groups.idle-expiry, or raise groups.per-shard: a shard has {} groups,"
+                    "delete unused consumer groups, set a shorter groups.idle-expiry, or raise groups.per-shard: a shard has {} groups,"
                             + " and refuses new ones when it is full",
                     replica.consumerGroups().size());
         }
