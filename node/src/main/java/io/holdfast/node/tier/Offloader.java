@@ -12,6 +12,8 @@ import io.holdfast.consensus.tier.ReplicaTier.Work;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.deletion.Cause;
 import io.holdfast.node.deletion.RecordHolders;
+import io.holdfast.node.metadata.NodeDisk;
+import io.holdfast.node.replica.RoomRules;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.record.WallClock;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -39,6 +42,7 @@ final class Offloader implements AutoCloseable {
     private static final long ROUND_MS = 1000;
     private static final int ROUNDS_PER_HIBERNATED_CHECK = 30;
     private static final int THREADS = 4;
+    private static final long FILE_BYTES_MIN = 1 << 20;
     private static final long PAUSE_SECONDS_MAX = 60;
     private static final long STALLED_SECONDS = 120;
     private static final Duration METADATA_PATIENCE = Duration.ofSeconds(10);
@@ -192,6 +196,13 @@ final class Offloader implements AutoCloseable {
         }
     }
 
+    /** The files of all uploads together leave the room that the partitions need. Uploads never stop for it, because they free space. */
+    static long fileBytesMax(@Nullable NodeDisk disk) {
+        return disk == null
+                ? Long.MAX_VALUE
+                : Math.max(FILE_BYTES_MIN, (disk.freeBytes() - RoomRules.recordsFloor(disk.freeBytesMin())) / THREADS);
+    }
+
     private final class Plan implements Upload.Plan {
         private final PartitionReplica replica;
 
@@ -206,7 +217,9 @@ final class Offloader implements AutoCloseable {
 
         @Override
         public long objectBytes() {
-            return node.config().tierObjectBytes();
+            return Math.min(
+                    node.config().tierObjectBytes(),
+                    fileBytesMax(node.state().space().of(node.state().nodeId())));
         }
 
         /** A leader that is cut off from the metadata would not know a new queue group, or a new role of the topic. */
