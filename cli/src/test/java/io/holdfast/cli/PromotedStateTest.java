@@ -26,6 +26,7 @@ import io.holdfast.client.SettledRetention;
 import io.holdfast.client.Settlement;
 import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.client.TopicPartition;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
 import io.holdfast.node.Node;
@@ -481,6 +482,32 @@ class PromotedStateTest {
                     .isEqualTo(100);
             assertThat(standby.client.mirrors().retainedFrom(topic)).containsExactly(0L);
         }
+    }
+
+    @Test
+    void shouldContinueAReaderBeforeAbortedRecordsThatWereDeleted() throws Exception {
+        TopicPartition partition = TopicPartition.of("aborted", 0);
+        main.run("topic create aborted");
+        try (Producer producer = main.client.newTransactionalProducer("aborted")) {
+            for (boolean commits : List.of(true, false, true)) {
+                try (Transaction transaction = producer.beginTransaction()) {
+                    transaction
+                            .send(ProducerRecord.of("aborted", null, new byte[1]))
+                            .join();
+                    if (commits) {
+                        transaction.commit();
+                    }
+                }
+            }
+        }
+        standby.mirror(main, "aborted", () -> standby.end("aborted") == 3);
+        main.client.topics().trim(partition, 2);
+
+        standby.takeOver(main, "aborted");
+
+        assertThat(standby.client.topics().offset(partition, Position.earliest()))
+                .isEqualTo(2);
+        assertThat(standby.client.backups().read(partition, 1, 3, 1).batches()).hasSize(1);
     }
 
     @Test

@@ -45,19 +45,11 @@ public final class LogCommands {
         } catch (Refusal outOfRange) {
             return CompletableFuture.failedFuture(outOfRange);
         }
-        TrimCommand command = namesGap ? withGap(trim) : trim;
-        return propose(entry -> entry.setTrim(command)).thenApply(PartitionReply::getLogStartOffset);
-    }
-
-    private TrimCommand withGap(TrimCommand trim) {
-        try {
-            long recordsEnd = replica.log().recordsEnd(trim.getBeforeOffset());
-            return recordsEnd < trim.getBeforeOffset()
-                    ? trim.toBuilder().setGapFrom(recordsEnd).build()
-                    : trim;
-        } catch (Refusal unreadable) { // a trim must be able to delete damaged records and missing objects
-            return trim;
+        TrimCommand.Builder command = trim.toBuilder();
+        if (namesGap) {
+            replica.log().gapBefore(trim.getBeforeOffset()).ifPresent(command::setGapFrom);
         }
+        return propose(entry -> entry.setTrim(command)).thenApply(PartitionReply::getLogStartOffset);
     }
 
     /** @throws Refusal unless readers can reach this offset */

@@ -98,6 +98,9 @@ final class MirrorApplier {
         } else {
             partition.skip(log, log.nextOffset(), copy.getNextOffset());
         }
+        if (copy.hasGapFrom()) {
+            partition.trimsGap(copy.getGapFrom(), copy.getStartOffset());
+        }
         startAt(copy.getStartOffset(), log);
     }
 

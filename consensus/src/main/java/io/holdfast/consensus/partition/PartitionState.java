@@ -333,10 +333,15 @@ final class PartitionState {
 
     private void trim(TrimCommand trim, PartitionLog log) throws IOException {
         long before = table(QueueTable.TYPE).limit(trim);
-        if (trim.hasGapFrom()) { // first, because readers take no lock
-            trimmedGap = trimmedGap.after(trim.getGapFrom(), before);
+        if (trim.hasGapFrom()) {
+            trimsGap(trim.getGapFrom(), before);
         }
         trim(log, before);
+    }
+
+    /** Call it before the trim, because readers take no lock. */
+    void trimsGap(long from, long until) {
+        trimmedGap = trimmedGap.after(from, until);
     }
 
     /** Deletes the records before an offset, from the tier and from the local log. */

@@ -68,7 +68,7 @@ public final class ReplicaLog implements ReadableLog {
             replica.use();
         }
         if (isOffloaded(offset)) { // also while the local files are being opened or replaced
-            return offloaded(offset, untilOffset, bytesMax, memory);
+            return notLocal(offset, untilOffset, bytesMax, memory);
         }
         try {
             try {
@@ -78,20 +78,19 @@ public final class ReplicaLog implements ReadableLog {
                 return beforeDamage(offset, untilOffset, bytesMax);
             }
         } catch (OffsetOutOfRangeException e) {
-            long start = firstOffset();
-            if (replica.ask(PartitionMachine::trimmedGap, HibernatedLog::trimmedGap)
-                    .leadsTo(start, offset)) {
-                return untilOffset <= start
-                        ? LogSlice.empty(Math.max(offset, untilOffset))
-                        : read(start, untilOffset, bytesMax, memory);
-            }
-            return offloaded(offset, untilOffset, bytesMax, memory); // they can have moved during the read
+            return notLocal(offset, untilOffset, bytesMax, memory); // they can have moved during the read
         } catch (IOException e) {
             throw damaged(e);
         }
     }
 
-    private LogSlice offloaded(long offset, long untilOffset, int bytesMax, ReadMemory memory) {
+    private LogSlice notLocal(long offset, long untilOffset, int bytesMax, ReadMemory memory) {
+        long next = afterGaps(offset);
+        if (next > offset) {
+            return untilOffset <= next
+                    ? LogSlice.empty(Math.max(offset, untilOffset))
+                    : read(next, untilOffset, bytesMax, memory);
+        }
         LogSlice slice = tier().read(offset, untilOffset, bytesMax, memory);
         if (slice == null) {
             throw isOffloaded(offset)
@@ -99,6 +98,20 @@ public final class ReplicaLog implements ReadableLog {
                     : outOfRange(offset);
         }
         return slice;
+    }
+
+    /** Passes over the {@link TrimmedGap}, and over the gaps at the ends of objects. Some clients move on only with a record. */
+    private long afterGaps(long offset) {
+        long start = firstOffset();
+        TrimmedGap gap = replica.ask(PartitionMachine::trimmedGap, HibernatedLog::trimmedGap);
+        long next = gap.leadsTo(start, offset) ? start : offset;
+        while (true) {
+            TierObject object = isOffloaded(next) ? tier().containing(next) : null;
+            if (object == null || object.getRecordsEnd() > next) {
+                return next;
+            }
+            next = object.getUntilOffset();
+        }
     }
 
     private OffloadedRecords tier() {
@@ -243,6 +256,19 @@ public final class ReplicaLog implements ReadableLog {
                     open -> open.log().recordsEnd(untilOffset), hibernated -> hibernated.recordsEnd(untilOffset));
             return end > localStart() || !hasObjects() ? end : Math.max(firstOffset(), tier().recordsEnd(untilOffset));
         });
+    }
+
+    /** Where the {@link TrimmedGap} of a trim before this offset would begin. Empty if it would have none, or if the log cannot tell. */
+    public OptionalLong gapBefore(long offset) {
+        if (offset <= firstOffset() || offset > nextOffset()) {
+            return OptionalLong.empty();
+        }
+        try {
+            long recordsEnd = recordsEnd(offset);
+            return recordsEnd < offset ? OptionalLong.of(recordsEnd) : OptionalLong.empty();
+        } catch (Refusal unreadable) { // a trim must be able to delete damaged records and missing objects
+            return OptionalLong.empty();
+        }
     }
 
     /** The tier comes first, because the local log cannot tell whether an earlier record is the answer. */
@@ -405,7 +431,7 @@ public final class ReplicaLog implements ReadableLog {
     public @Nullable CompletableFuture<Void> download(long offset) {
         try {
             if (isOffloaded(offset)) {
-                tier().download(offset);
+                tier().download(afterGaps(offset));
             }
             return null;
         } catch (Refusal e) {

@@ -234,8 +234,16 @@ class TierReportsTest {
         assertThat(tier.readAll(ALL)).hasSize(13).endsWith(10L, 1000L, 1001L);
     }
 
+    /** kafkajs does not move on with an answer that has no records. */
     @Test
-    void shouldContinueAReaderAfterTheTrimOfAnObjectThatEndsInAGap() throws IOException {
+    void shouldReadTheNextRecordsFromAGapAtTheEndOfAnObject() throws IOException {
+        offloadAGapAtTheEndOfAnObject();
+
+        assertThat(downloaded(() -> tier.log.read(10, 1002, ALL)).batches()).hasSize(1);
+        assertThat(tier.log.read(10, 500, ALL).nextOffset()).isEqualTo(500);
+    }
+
+    private void offloadAGapAtTheEndOfAnObject() throws IOException {
         tier.replica
                 .commands()
                 .restore(10L, 1000, tier.clockMs.get(), List.of(), true)
@@ -244,6 +252,11 @@ class TierReportsTest {
         tier.append(2, 1000);
         assertThat(tier.log.localStart()).isEqualTo(1000);
         tier.offload(ALL);
+    }
+
+    @Test
+    void shouldContinueAReaderAfterTheTrimOfAnObjectThatEndsInAGap() throws IOException {
+        offloadAGapAtTheEndOfAnObject();
 
         tier.replica.commands().trim(1000, true).join();
 
