@@ -25,6 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users and permissions in files, backups and mirrors, between secured clusters that trust one identity provider. */
 class UserCopiesIT {
@@ -280,6 +282,37 @@ class UserCopiesIT {
                     PATIENCE,
                     () -> !second.names().contains("robot"));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLeavePromotedUsersAloneWhenItPromotesALaterTopic(boolean isForced) throws Exception {
+        try (AutoCloseable mirror = second.mirror(first, "--users --secrets")) {
+            await("the users", PATIENCE, () -> second.users().equals(first.users()));
+        }
+        second.run(0, "mirror promote " + (isForced ? "--force" : "--quiet-time 1ms" + first.from()) + " *");
+        second.client().security().deleteUser("intern");
+        second.client().security().updateUser("billing", user -> user.password("another password"));
+        first.client().topics().create("later", 1, 1);
+
+        second.run(0, "mirror promote --quiet-time 1ms" + first.from() + " " + mirrored("later"));
+
+        assertThat(second.names()).doesNotContain("intern");
+        assertUnknown(second, Credentials.password("billing", PASSWORD));
+        assertPublishesOnlyOrders(second, Credentials.apiKey(key));
+    }
+
+    @Test
+    void shouldCopyTheLastUsersWithTheLastTopic() throws Exception {
+        try (AutoCloseable mirror = second.mirror(first, "--users")) {
+            await("the users", PATIENCE, () -> second.users().equals(first.users()));
+        }
+        second.run(0, "mirror promote --quiet-time 1ms" + first.from() + " orders");
+        first.client().security().deleteUser("intern");
+
+        second.run(0, "mirror promote --quiet-time 1ms" + first.from() + " salaries");
+
+        assertThat(second.names()).doesNotContain("intern");
     }
 
     private String mirrored(String topic) throws Exception {

@@ -5,6 +5,7 @@ import io.holdfast.client.Grantee;
 import io.holdfast.client.Grantee.Account;
 import io.holdfast.client.Grantee.Secrets;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.MirrorStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * its own administrators. Only a live original deletes some.
  */
 public final class UserCopy {
-    /** Before the id of the source, in the copies of a restore. Only a mirror that is asked for users follows their originals. */
+    /**
+     * Before the id of the source, in the copies of a restore and after a promotion. Only a mirror that is asked for users follows their
+     * originals.
+     */
     private static final String RESTORED = "backup:";
 
     private final HoldfastClient target;
@@ -40,6 +44,23 @@ public final class UserCopy {
         this.original = original;
         this.isLive = isLive;
         this.present = Grantees.read(target, false);
+    }
+
+    /** Detaches the copies of each cluster that no topic follows any more. Otherwise a later promotion would undo changes of them. */
+    public static void detach(HoldfastClient target) {
+        List<String> followed = target.mirrors().list().stream()
+                .filter(MirrorStatus::isReadOnly)
+                .map(MirrorStatus::source)
+                .toList();
+        for (Grantee one : Grantees.read(target, false).values()) {
+            String cluster = one.source();
+            if (!cluster.isEmpty()
+                    && !cluster.startsWith(RESTORED)
+                    && followed.stream().noneMatch(source -> source.startsWith(cluster + "/"))) {
+                Grantees.write(
+                        target, one, new Grantee(one.name(), one.permissions(), one.account(), RESTORED + cluster));
+            }
+        }
     }
 
     /** Returns how many users and roles it has changed. A refusal of one holds up no other. */

@@ -27,6 +27,9 @@ record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
                 isComplete = false;
             }
         }
+        if (!isPlan) {
+            UserChoice.detach(client);
+        }
         Output.error("left out: " + Part.NEVER_COPIED + ", and " + Part.UNRELAYED);
         Output.error(
                 Part.text(SlowCopy.PARTS)

@@ -80,6 +80,9 @@ final class PlannedPromotion implements AutoCloseable {
             new Admission(client, false, false).admit(both.to().status());
             Output.line("promoted topic " + both.to().name() + ", with all records");
         }
+        if (users != UserChoice.NONE) {
+            UserChoice.detach(client);
+        }
         HoldfastClient other = source.client();
         if (other != null) {
             new ScheduleMove(client, other).run(choice, Lists.transform(promoting(), Lineage::to));

@@ -1,7 +1,9 @@
 package io.holdfast.cli.mirror;
 
+import io.holdfast.cli.Output;
 import io.holdfast.cli.copy.OriginalUsers;
 import io.holdfast.cli.copy.TargetLevel;
+import io.holdfast.cli.copy.UserCopy;
 import io.holdfast.cli.security.Grantees;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.Grantee;
@@ -83,6 +85,18 @@ enum UserChoice {
             return WITH_SECRETS;
         }
         return copies.isEmpty() ? NONE : WITHOUT_SECRETS;
+    }
+
+    /** Call it after a promotion. It has succeeded, so a failure here is only reported. */
+    static void detach(HoldfastClient target) {
+        try {
+            if (!TargetLevel.isBelow(target, FeatureLevel.FIFTH, true)) {
+                UserCopy.detach(target);
+            }
+        } catch (HoldfastException e) {
+            Output.error("if a mirror has copied users, they still follow their source at a later promotion: "
+                    + e.getMessage());
+        }
     }
 
     /** Null if they are not copied. */
