@@ -40,6 +40,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
@@ -706,6 +707,76 @@ class ChosenRestoreTest {
 
         write("work", "f");
         assertThat(client.streams().describe("work").firstOffset()).isZero();
+    }
+
+    @Test
+    void shouldKeepTheWaitingJobInTheCopyOfAStreamThatExceedsTheLimitOfOneSubject() throws IOException {
+        StreamConfig jobs = StreamConfig.builder()
+                .settled(SettledRetention.WORK_QUEUE)
+                .subjectRecordsMax(987_654_321)
+                .build();
+        for (String topic : List.of("over", "within")) {
+            client.topics()
+                    .create(
+                            topic,
+                            TopicConfig.builder().subjects(List.of(topic + ".*")).stream(jobs)
+                                    .build());
+            for (char subject : (topic.equals("over") ? "aaaab" : "aaabb").toCharArray()) {
+                send(record(topic, "job").withSubject(topic + "." + subject));
+            }
+        }
+        backup("create");
+        clear();
+        ResumedRestoreTest.replaceInBackup(folder, "987654321", "3");
+
+        assertThat(backup("restore").out())
+                .asString(UTF_8)
+                .contains("holdfast topic update over --retain-per-subject 3")
+                .doesNotContain("update within");
+
+        send(record("over", "job").withSubject("over.a"));
+        assertThat(client.streams().describe("over").firstOffset()).isZero();
+    }
+
+    @Test
+    void shouldRemoveTheSizeLimitOfATopicThatWasCompactedInAnEarlierBackup() throws IOException {
+        Compaction compaction = new Compaction(Duration.ofHours(1), null, null);
+        client.topics()
+                .create(
+                        "table",
+                        TopicConfig.builder()
+                                .compaction(compaction)
+                                .retainBytes(987_654_321)
+                                .build());
+        for (byte key : new byte[] {1, 2, 2, 2}) {
+            send(ProducerRecord.of("table", new byte[] {key}, new byte[1_000]));
+        }
+        backup("create");
+        client.topics().update("table", config -> config.compaction(null));
+        backup("create");
+        clear();
+        ResumedRestoreTest.replaceInBackup(folder, "987654321", "3000");
+
+        assertThat(backup("restore").err())
+                .contains("holdfast topic update table --retain-bytes 3000")
+                .doesNotContain("now delete");
+
+        assertThat(client.topics().get("table").config().retainBytes()).isZero();
+    }
+
+    @Test
+    void shouldRefuseABackupThatCanHaveMissedTombstonesUnderEarlierSettings() {
+        Compaction forgetful =
+                Compaction.builder().keepTombstones(Duration.ofMillis(1)).build();
+        client.topics()
+                .create("table", TopicConfig.builder().compaction(forgetful).build());
+        backup("create");
+
+        for (Compaction later : Arrays.asList(
+                null, Compaction.builder().keepTombstones(Duration.ofDays(1)).build())) {
+            client.topics().update("table", config -> config.compaction(later));
+            assertThat(run("backup", "create", folder.toString()).err()).contains("deletions may be missing");
+        }
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.holdfast.client;
 
 import io.holdfast.v1.CopyGapsRequest;
+import io.holdfast.v1.DescribeStreamRequest;
+import io.holdfast.v1.DescribeStreamResponse;
 import io.holdfast.v1.ListGapsRequest;
 import io.holdfast.v1.ListGapsResponse;
 import io.holdfast.v1.StreamGaps;
@@ -50,6 +52,23 @@ public final class StreamBackups {
                 .build();
         return calls.repeat(StreamServiceGrpc::newBlockingStub, service -> service.copyGaps(request))
                 .getApplied();
+    }
+
+    /** Whether a subject of the stream has more than so many records. */
+    public boolean hasSubjectAbove(String stream, long records) {
+        DescribeStreamRequest.Builder request =
+                DescribeStreamRequest.newBuilder().setTopic(stream).setCountSubjects(">");
+        while (true) {
+            DescribeStreamResponse page = calls.repeat(
+                    StreamServiceGrpc::newBlockingStub, service -> service.describeStream(request.build()));
+            if (page.getSubjectRecordsMap().values().stream().anyMatch(count -> count > records)) {
+                return true;
+            }
+            request.setSubjectsSkipped(request.getSubjectsSkipped() + page.getSubjectRecordsCount());
+            if (request.getSubjectsSkipped() >= page.getMatchingSubjects()) {
+                return false;
+            }
+        }
     }
 
     /** Deletes the records that a restored stream does not keep once they are settled. Call it when all its groups have their positions. */

@@ -10,7 +10,6 @@ import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.cli.declare.Declarations;
 import io.holdfast.cli.security.Visibility;
 import io.holdfast.client.BackupCut;
-import io.holdfast.client.Compaction;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.ExchangeAdmin;
 import io.holdfast.client.HoldfastClient;
@@ -27,11 +26,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,8 +51,6 @@ final class BackupRun {
     private static final Duration LASTING_TOMBSTONES = Duration.ofDays(1);
     /** Below this feature level there are no snapshots, sessions or retained messages, and a node may not know their calls. */
     private static final int SESSIONS_LEVEL = FeatureLevel.SECOND;
-    /** Default of the nodes for topics that do not set it. */
-    private static final Duration KEEP_TOMBSTONES = Duration.ofDays(7);
 
     private final HoldfastClient client;
     private final BackupFolder folder;
@@ -130,12 +125,13 @@ final class BackupRun {
     }
 
     private void copyAhead(List<Snapshot> earlier) throws IOException {
+        TombstoneCheck tombstones = new TombstoneCheck(earlier);
         long copied = Long.MAX_VALUE;
         for (int pass = 0; pass < PASSES_MAX && copied >= SHORT_PASS_BYTES; pass++) {
             List<Parallel.Task> tasks = new ArrayList<>();
             for (Topic topic : new ReadableTopics(client).ofUsers()) {
-                checkDeletionsAreThere(topic, earlier);
-                if (keepTombstones(topic).compareTo(LASTING_TOMBSTONES) >= 0) {
+                tombstones.check(topic);
+                if (TombstoneCheck.keepTombstones(topic.config()).compareTo(LASTING_TOMBSTONES) >= 0) {
                     Deletions.skipping(() -> tasks.addAll(copiesOf(BatchCopier.partitions(topic))));
                 }
             }
@@ -247,13 +243,14 @@ final class BackupRun {
     /** Returns the topics whose records are complete, by name. */
     private static Map<String, TopicPart> copy(CutSource source, BackupCut cut, String id, List<Snapshot> earlier)
             throws IOException {
+        TombstoneCheck tombstones = new TombstoneCheck(earlier);
         Map<String, TopicPart> topics = new LinkedHashMap<>();
         Set<String> deleted = ConcurrentHashMap.newKeySet();
         List<Parallel.Task> tasks = new ArrayList<>();
         List<Parallel.Task> ofRegistry = new ArrayList<>();
         for (BackupCut.Log log : cut.logs()) {
             List<Parallel.Task> round = SchemaCopy.isRegistry(log.topic()) ? ofRegistry : tasks;
-            checkDeletionsAreThere(log.topic(), earlier);
+            tombstones.check(log.topic());
             Range[] ranges = new Range[log.partitions().size()];
             topics.put(log.topic().name(), SnapshotParts.topic(log, Arrays.asList(ranges)));
             IntStream.range(0, ranges.length)
@@ -308,34 +305,5 @@ final class BackupRun {
                             + " or add --partial: this user may not read all retained messages",
                     failure);
         }
-    }
-
-    /**
-     * Fails if tombstones may be missing. A key that is in an earlier backup may have been deleted since, and compaction may have removed
-     * its tombstone. A restore would then bring the key back.
-     */
-    private static void checkDeletionsAreThere(Topic topic, List<Snapshot> earlier) throws IOException {
-        if (topic.config().compaction() == null) {
-            return;
-        }
-        Snapshot before = earlier.stream()
-                .filter(one -> one.topics().stream().anyMatch(part -> part.topicId() == topic.id()))
-                .max(Comparator.comparing(Snapshot::instant))
-                .orElse(null);
-        if (before == null) {
-            return;
-        }
-
-        if (Duration.between(before.instant(), WallClock.now()).compareTo(keepTombstones(topic)) >= 0) {
-            throw new IOException("use a new folder: the last backup in this one, of " + before.time()
-                    + ", is older than the tombstones of topic " + topic.name()
-                    + ", so deletions may be missing."
-                    + " Back up more often, or keep tombstones for longer (--keep-tombstones)");
-        }
-    }
-
-    private static Duration keepTombstones(Topic topic) {
-        Compaction compaction = topic.config().compaction();
-        return Objects.requireNonNullElse(compaction == null ? null : compaction.keepTombstones(), KEEP_TOMBSTONES);
     }
 }

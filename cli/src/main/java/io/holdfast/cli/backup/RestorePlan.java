@@ -86,7 +86,7 @@ final class RestorePlan {
         }
         TargetLevel.checkServed(client);
         RestorePlan plan = new RestorePlan(client, folder, choice);
-        plan.addTopics(new RestoredLimits(folder, choice, keepsRecords, plan.notes::add));
+        plan.addTopics(RestoredLimits.of(folder, choice, keepsRecords, plan.notes::add));
         plan.noteLeftOut();
         return plan;
     }

@@ -1,7 +1,9 @@
 package io.holdfast.cli.copy;
 
 import io.holdfast.cli.Output;
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.SettledRetention;
 import io.holdfast.client.StreamConfig;
@@ -14,7 +16,8 @@ import java.util.List;
 /**
  * The last step of every promotion and restore. A copy can have records that its original has removed: replaced ones in a compacted topic,
  * and finished jobs in a stream. Nodes of version 0.3 count them for its limits, and would delete older records that the original has. So
- * the copy loses these limits if its cluster can have such nodes.
+ * the copy loses these limits if its cluster can have such nodes. It also loses a limit that one subject exceeds because its original was
+ * such a copy, since nodes compare only totals.
  *
  * @param isLogNewer whether the records of the copy are newer than the positions of its groups
  * @param isPlan whether to only print what would change
@@ -37,7 +40,7 @@ public record Admission(HoldfastClient client, boolean isLogNewer, boolean isPla
 
     private void liftLimits(String topic, TopicConfig config) {
         StreamConfig stream = config.stream();
-        if (stream != null && stream.settled() != SettledRetention.KEEP && isLogNewer && mayHaveOldNodes()) {
+        if (stream != null && stream.settled() != SettledRetention.KEEP && (!isLogNewer || mayHaveOldNodes())) {
             liftLimitsOfStream(topic, stream);
         } else if (config.compaction() != null
                 && config.retainBytes() > 0
@@ -59,17 +62,17 @@ public record Admission(HoldfastClient client, boolean isLogNewer, boolean isPla
         StreamState state = client.streams().describe(topic);
         StreamConfig.Builder without = stream.toBuilder();
         List<String> options = new ArrayList<>();
-        if (!stream.rejectWhenFull() && exceeds(state.records(), stream.recordsMax())) {
+        boolean liftsTotals = isLogNewer && !stream.rejectWhenFull();
+        if (liftsTotals && exceeds(state.records(), stream.recordsMax())) {
             without.recordsMax(0);
             options.add("--retain-records " + stream.recordsMax());
         }
-        if (!stream.rejectWhenFull() && exceeds(state.bytes(), stream.bytesMax())) {
+        if (liftsTotals && exceeds(state.bytes(), stream.bytesMax())) {
             without.bytesMax(0);
             options.add("--retain-bytes " + stream.bytesMax());
         }
-        long ofOneSubjectAtMost = state.records() - state.subjects() + 1;
         // With a limit of 1, the source had removed each record that has a successor.
-        if (stream.subjectRecordsMax() > 1 && ofOneSubjectAtMost > stream.subjectRecordsMax()) {
+        if (stream.subjectRecordsMax() > 1 && mayHaveSubjectAbove(topic, state, stream.subjectRecordsMax())) {
             without.subjectRecordsMax(0);
             options.add("--retain-per-subject " + stream.subjectRecordsMax());
         }
@@ -79,6 +82,19 @@ public record Admission(HoldfastClient client, boolean isLogNewer, boolean isPla
                     "its consumers have caught up",
                     options,
                     () -> client.mirrors().configureStream(client.mirrors().describe(topic), without.build()));
+        }
+    }
+
+    private boolean mayHaveSubjectAbove(String topic, StreamState state, long limit) {
+        long ofOneSubjectAtMost = state.records() - state.subjects() + 1;
+        try {
+            return ofOneSubjectAtMost > limit
+                    && (isLogNewer || client.backups().streams().hasSubjectAbove(topic, limit));
+        } catch (HoldfastException e) {
+            if (e.reason() != ErrorReason.PERMISSION_DENIED) {
+                throw e;
+            }
+            return true;
         }
     }
 
