@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Generic, TypeVar, cast
 from ._api import encode, message_class
 from ._calls import Caller
 from ._checks import Seconds
-from ._errors import HoldfastError
 from ._lifetime import Closable, open_parts
 from ._link import Link
 from ._prepared import BasePrepared, watch
@@ -130,7 +129,7 @@ class BaseClient(Caller, Closable, Generic[M, R]):
                     try:
                         if part._closes_last == is_last:
                             yield from part._close(cause)
-                    except HoldfastError as error:
+                    except Exception as error:  # also that of a callback
                         failures.append(error)
         finally:
             self._is_closed = True

@@ -12,7 +12,7 @@ from ._cluster import Cluster
 from ._errors import HoldfastError, item_error
 from ._log import log
 from ._receiver import stream_ended
-from ._records import TopicPartition
+from ._records import DeletedRecords, TopicPartition
 from ._streams import OnDeleted, RecordStream, to_items
 from ._threads import has_greenlets
 
@@ -62,6 +62,12 @@ class Member(RecordStream):
                 self._inbox.pop()
             self._membership.wants_rewind = True
             self._monitor.notify_all()
+
+    def _report_again(self, deleted: DeletedRecords) -> None:
+        with self._monitor:
+            if self._deletions_in_hand:  # otherwise the membership has ended, and the next one gets the report
+                self._deletions_in_hand -= 1
+                self._rewind()
 
     def _leave(self) -> None:
         """Ends the stream. Unless the consumer closes, it joins again, and continues at the committed offsets."""

@@ -25,6 +25,7 @@ class Format:
     """A schema of the application. The module `schemas` has the formats."""
 
     _name: str
+    _view = "SCHEMA_VIEW_UNSPECIFIED"  # the form in which it gets the text of a schema
     _definition: Definition | None  # None: the latest version of the subject
 
     def _writer(self, text: str, references: References) -> Writer:
@@ -93,7 +94,9 @@ class BaseSerializer:
 
     def _get(self, id: int) -> Steps[tuple[int, str, References]]:
         method = "SchemaService/GetSchema"
-        found = yield from self._cluster._call(method, "none", id=id, subject=self._subject, resolve_references=True)
+        found = yield from self._cluster._call(
+            method, "none", id=id, subject=self._subject, view=self._format._view, resolve_references=True
+        )
         definition = found.schema.definition
         if (actual := enum_name("SchemaFormat", definition.format)) != self._format._name:
             raise ValueError(f"the schema {found.schema.id} has {actual}, but the serializer has {self._format._name}")

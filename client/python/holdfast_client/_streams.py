@@ -107,12 +107,22 @@ class RecordStream(Receiver[Record | DeletedRecords]):
             self._inbox.popleft()
             self._deletions_in_hand += 1
             self._monitor.notify_all()
-        yield from call_back(self._on_deleted, first)
+        try:
+            yield from call_back(self._on_deleted, first)
+        except BaseException:
+            if self._on_deleted is not raise_deleted:  # its exception is the report
+                self._report_again(first)
+            raise
         with self._monitor:
             self._processed_deletions += self._deletions_in_hand
             self._deletions_in_hand = 0
             self._monitor.notify_all()
         return True
+
+    def _report_again(self, deleted: DeletedRecords) -> None:
+        with self._monitor:
+            self._deletions_in_hand -= 1
+            self._inbox.appendleft(deleted)
 
     def acknowledge(self) -> None:
         """Marks the present record or batch as finished. The next turn of the loop does too, but `break` does not."""

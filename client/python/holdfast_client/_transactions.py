@@ -34,6 +34,7 @@ class BaseTransaction(Closable):
         self._elements: dict[str, int] = {}  # in the last request of each topic
         self._bytes = 0
         self._is_open = True
+        self._was_overtaken = False  # by the close of its owner
         self._commit_call: Background[None] | None = None
 
     def send(
@@ -120,6 +121,8 @@ class BaseTransaction(Closable):
         yield from ()
 
     def _exit(self, cause: BaseException | None) -> Steps[None]:
+        if cause is None and self._was_overtaken:
+            raise closed_error()
         if cause is None and self._is_open:
             try:
                 yield from self._commit()
@@ -235,6 +238,7 @@ class BaseTransactions(Part, Generic[X]):
             self._is_closed = True
             if self._current and self._current._is_open:
                 log.warning("a transaction is aborted, because it was not committed before the close")
+                self._current._was_overtaken = True
                 self._current._drop(None)
             self._coordinator.link.close()
             self._unregister()

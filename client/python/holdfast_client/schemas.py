@@ -114,6 +114,7 @@ class Protobuf(Format):
     """Values are messages of one generated class. Its imports are registered under the names of their files."""
 
     _name = "SCHEMA_FORMAT_PROTOBUF"
+    _view = "SCHEMA_VIEW_SERIALIZED"
 
     def __init__(self, message_class: type[Message]) -> None:
         if not isinstance(message_class, type) or not issubclass(message_class, Message):
@@ -132,10 +133,16 @@ class Protobuf(Format):
         return write
 
     def _reader(self, text: str, references: References) -> Reader:
+        file = FileDescriptorProto.FromString(base64.b64decode(text))
+        descriptor: Any = self._class.DESCRIPTOR
+
         def read(data: bytes) -> Any:
             stream = io.BytesIO(data)
-            for _ in range(_read_number(stream)):
-                _read_number(stream)
+            path = [_read_number(stream) for _ in range(_read_number(stream))] or [0]
+            # Serializers disagree on the indexes of nested messages, so only the outermost one is compared.
+            written = f"{file.package}.{file.message_type[path[0]].name}".removeprefix(".")
+            if not f"{descriptor.full_name}.".startswith(f"{written}."):
+                raise ValueError(f"the data is a {written}, not a {descriptor.full_name}")
             return self._class.FromString(stream.read())
 
         return read

@@ -1,6 +1,6 @@
 import threading
 from datetime import datetime
-from unittest.mock import patch
+from unittest.mock import Mock, call, patch
 
 from support import PATIENCE, WithTopic, numbers, take, until
 
@@ -38,6 +38,16 @@ class ReaderTest(WithTopic):
         self.assertEqual(gaps, [DeletedRecords(self.topic, 0, 1, 3)])
         with self.fails("RECORDS_DELETED"):
             self.stored(start={0: 1})
+
+    def test_reports_a_deletion_again_if_on_deleted_has_failed(self):
+        self.produce(range(5))
+        self.client.topics.trim(self.topic, 0, 3)
+        on_deleted = Mock(side_effect=[KeyError, None])
+
+        with self.client.reader(self.topic, start={0: 1}, on_deleted=on_deleted) as reader:
+            self.assertRaises(KeyError, take, reader, 1)
+            self.assertEqual(take(reader, 2), [3, 4])
+        self.assertEqual(on_deleted.call_count, 2)
 
     def test_continues_after_its_inbox_was_full(self):
         self.produce([0])
@@ -123,6 +133,36 @@ class ConsumerTest(WithTopic):
         with self.member() as consumer:
             self.assertEqual(take(consumer, 1), [3])
         self.assertEqual(gaps, [DeletedRecords(self.topic, 0, 1, 3)])
+
+    def test_reports_a_deletion_again_if_on_deleted_has_failed(self):
+        self.produce(range(5))
+        with self.member() as consumer:
+            take(consumer, 1)
+        self.client.topics.trim(self.topic, 0, 3)
+        on_deleted = Mock(side_effect=[KeyError, None])
+
+        with self.member(on_deleted=on_deleted) as consumer:
+            self.assertRaises(KeyError, take, consumer, 1)
+            self.assertEqual(take(consumer, 2), [3, 4])
+        self.assertEqual(on_deleted.call_args_list, [call(DeletedRecords(self.topic, 0, 1, 3))] * 2)
+
+    def test_lets_its_client_close_the_other_parts_after_a_failed_callback(self):
+        self.produce([0])
+        relay = self.relay()
+        client = self.connect(relay.address)
+        producer = client.producer(self.topic)
+
+        def on_revoked(partitions):
+            relay.is_down = False
+            raise KeyError
+
+        consumer = client.consumer(self.topic, self.group, on_revoked=on_revoked, on_lost=on_revoked)
+        take(consumer, 1)
+        relay.kill()
+        producer.send("1")
+
+        self.assertRaises(KeyError, client.close)
+        self.assertEqual(numbers(self.stored()), [0, 1])
 
     def test_creates_its_group_as_asked_and_stops_from_another_thread(self):
         self.produce([0])

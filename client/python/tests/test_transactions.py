@@ -47,6 +47,11 @@ class TransactionsTest(WithTopic):
 
         self.assertEqual(self.results(6000), [*range(6000)])
 
+    def test_fails_a_block_whose_transaction_a_close_has_aborted(self):
+        with self.warns("aborted"), self.fails("CLOSED"), self.transactions.begin() as transaction:
+            transaction.send(self.target, "9")
+            self.transactions.close()
+
     def test_copies_each_record_once_through_lost_responses_and_memberships(self):
         self.produce(range(30))
         relay, cuts = self.relay(), [b"10"]

@@ -51,6 +51,15 @@ def test_avro_writes_bytes_without_their_length(holdfast):
         holdfast.serializer("blob", Avro('"bytes"')).encode(5)
 
 
+def test_protobuf_refuses_a_message_of_another_type(holdfast):
+    sale = nested_message_with_an_import()
+    first = message_factory.GetMessageClass(sale.DESCRIPTOR.file.message_types_by_name["First"])
+    data = holdfast.serializer("mixed", Protobuf(sale)).encode(sale(id=7))
+
+    with pytest.raises(ValueError, match=r"is a shop\.Outer, not a shop\.First"):
+        holdfast.serializer("mixed", Protobuf(first)).decode(data)
+
+
 def test_serializers_agree_with_the_command_line(holdfast_node, holdfast):
     sale = nested_message_with_an_import()
     formats = {"avro": (Avro(AVRO), dict), "json": (Json(JSON), dict), "protobuf": (Protobuf(sale), sale)}
