@@ -344,8 +344,11 @@ public final class Producer implements AutoCloseable {
 
     private static boolean await(List<CompletableFuture<Void>> unsettled, Duration timeout) {
         try {
-            CompletableFuture.allOf(unsettled.toArray(CompletableFuture[]::new))
-                    .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            // One by one, because a combined future would stay attached to them after a timeout.
+            long deadline = System.nanoTime() + timeout.toNanos();
+            for (CompletableFuture<Void> one : unsettled) {
+                one.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            }
             return true;
         } catch (TimeoutException e) {
             return false;
