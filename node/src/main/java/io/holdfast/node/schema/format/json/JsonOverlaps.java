@@ -21,6 +21,7 @@ final class JsonOverlaps {
     private final JsonBundle writing;
     private final JsonExamples readerExamples;
     private final JsonExamples writerExamples;
+    private final JsonValidator.Budget budget = new JsonValidator.Budget();
     private int trialsLeft = TRIALS;
 
     JsonOverlaps(JsonBundle reading, JsonBundle writing) {
@@ -58,7 +59,7 @@ final class JsonOverlaps {
                         written.stream().flatMap(writerExamples::of))
                 .distinct()
                 .takeWhile(example -> (trialsLeft -= parts.size() + written.size()) > 0)
-                .filter(example -> isWritten.accepts(example) && matchesSeveral.accepts(example))
+                .filter(example -> isWritten.accepts(example, budget) && matchesSeveral.accepts(example, budget))
                 .findFirst();
     }
 }

@@ -42,9 +42,20 @@ final class JsonValidator {
         }
     }
 
-    synchronized void validate(JsonNode record) {
-        patterns = new JsonPatterns();
-        ExecutionContext run = new LimitedRun(schema.createExecutionContext());
+    /** The steps and the time that some checks have together. One thread. */
+    record Budget(SchemaWalk walk, JsonPatterns patterns) {
+        Budget() {
+            this(new SchemaWalk("the check of the record"), new JsonPatterns());
+        }
+    }
+
+    void validate(JsonNode record) {
+        validate(record, new Budget());
+    }
+
+    private synchronized void validate(JsonNode record, Budget budget) {
+        patterns = budget.patterns;
+        ExecutionContext run = new LimitedRun(schema.createExecutionContext(), budget.walk);
         try {
             schema.validate(run, record);
         } catch (com.networknt.schema.SchemaException e) {
@@ -60,9 +71,9 @@ final class JsonValidator {
     }
 
     /** False also if the check exceeds a limit. */
-    boolean accepts(JsonNode value) {
+    boolean accepts(JsonNode value, Budget budget) {
         try {
-            validate(value);
+            validate(value, budget);
             return true;
         } catch (SchemaException e) {
             return false;
@@ -82,10 +93,11 @@ final class JsonValidator {
         /** One level of a record often takes three of a schema: a property, an alternative and a reference. */
         private static final int DEPTH_MAX = 3 * SchemaLimits.DEPTH_MAX;
 
-        private final SchemaWalk walk = new SchemaWalk("the check of the record");
+        private final SchemaWalk walk;
 
-        LimitedRun(ExecutionContext defaults) {
+        LimitedRun(ExecutionContext defaults, SchemaWalk walk) {
             super(defaults.getExecutionConfig());
+            this.walk = walk;
         }
 
         @Override

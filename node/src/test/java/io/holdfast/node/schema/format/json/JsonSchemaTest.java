@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -243,6 +244,15 @@ class JsonSchemaTest {
         refused(() -> parse("{'pattern':'(.*a){20}b'}").encode(json("'" + "a".repeat(99) + "'"), ""), "too many steps");
         assertThat(parse("{'pattern':'" + "(a|[0-9]|c)".repeat(20) + "'}").encode(json("'" + "a".repeat(20) + "'"), ""))
                 .hasSize(22);
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldLimitTheWorkOfAllExamplesTogether() {
+        String numbers = IntStream.range(0, 2000).mapToObj(Integer::toString).collect(Collectors.joining(","));
+        ParsedSchema reader = parse("{'oneOf':[{'type':'string'},{'enum':[" + numbers + "]}]}");
+
+        assertThat(reader.problemsReading(chain(40, "{'allOf':[NEXT,NEXT]}"))).isEmpty();
     }
 
     private static ParsedSchema chain(int length, String link) {
