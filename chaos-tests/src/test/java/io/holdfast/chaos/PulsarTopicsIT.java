@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
+import org.apache.pulsar.client.api.MessageIdAdv;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException.ConsumerBusyException;
@@ -36,6 +37,7 @@ import org.apache.pulsar.client.api.SubscriptionMode;
 import org.apache.pulsar.client.api.SubscriptionType;
 import org.apache.pulsar.client.api.TableView;
 import org.apache.pulsar.client.api.schema.GenericRecord;
+import org.apache.pulsar.client.impl.MessageIdImpl;
 import org.apache.pulsar.client.impl.ReaderImpl;
 import org.apache.pulsar.common.schema.KeyValue;
 import org.apache.pulsar.common.schema.KeyValueEncodingType;
@@ -91,6 +93,11 @@ class PulsarTopicsIT {
             assertThat(read(reader(ids.get(i)))).isEqualTo(all.subList(i + 1, 3));
             assertThat(read(reader(ids.get(i)).startMessageIdInclusive())).isEqualTo(all.subList(i, 3));
         }
+        // After a reconnect, the client names the message before its queue without an index.
+        MessageIdAdv first = (MessageIdAdv) ids.get(0);
+        MessageId plain = new MessageIdImpl(first.getLedgerId(), first.getEntryId(), -1);
+        assertThat(read(reader(plain))).containsExactly("b", "c");
+        assertThat(read(reader(plain).startMessageIdInclusive())).isEqualTo(all);
         assertThat(read(reader(MessageId.earliest).readCompacted(true))).isEqualTo(all);
         assertThat(read(reader(MessageId.latest))).isEmpty();
         assertThat(read(reader(MessageId.latest).startMessageIdInclusive())).containsExactly("c");

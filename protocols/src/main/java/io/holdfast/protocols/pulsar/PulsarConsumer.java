@@ -167,11 +167,15 @@ final class PulsarConsumer {
      * to its id differs from a seek to the producer's ids: see {@link SoughtBatch}.
      */
     boolean deliver(long offset, int redeliveries, Record record) {
-        BaseCommand command = messageCommand(offset, redeliveries);
-        if (takesBatches && PulsarMessages.batchSize(record) > 0 && deliverBatch(command, List.of(record))) {
-            return true;
-        }
-        List<ByteString> frames = PulsarMessages.frames(command, record);
+        return (takesBatches
+                        && PulsarMessages.batchSize(record) > 0
+                        && deliverBatch(messageCommand(offset, redeliveries), List.of(record)))
+                || deliverSingle(offset, redeliveries, record);
+    }
+
+    /** Like {@link #deliver}, but never as a batch. */
+    boolean deliverSingle(long offset, int redeliveries, Record record) {
+        List<ByteString> frames = PulsarMessages.frames(messageCommand(offset, redeliveries), record);
         if (frames.isEmpty()) {
             return false;
         }

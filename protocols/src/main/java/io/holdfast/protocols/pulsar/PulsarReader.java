@@ -141,7 +141,11 @@ final class PulsarReader implements MessageSource {
             batched = NO_BATCH;
         }
         try {
-            if (!consumer.deliver(offset, 0, stored.getRecord())) {
+            // The client drops the message of an id without an index only if it is in no batch.
+            boolean isNamed = startId != null && startId.getEntryId() == offset && batchIndex < 0;
+            if (!(isNamed
+                    ? consumer.deliverSingle(offset, 0, stored.getRecord())
+                    : consumer.deliver(offset, 0, stored.getRecord()))) {
                 consumer.deliver(
                         offset,
                         0,
