@@ -767,6 +767,41 @@ class DurableDestinationsIT {
     }
 
     @Test
+    void shouldRelayToOtherQueuesWhileASubscriberIsSlow() throws Exception {
+        client.topics()
+                .create(
+                        "paced",
+                        TopicConfig.builder().subjects(List.of("paced.>")).build());
+        Map<String, Object> ofSubscriber = Map.of("holdfast-rules", "activemq-subscription");
+        String slow = channel.queueDeclare("", false, true, true, ofSubscriber).getQueue();
+        channel.queueBind(slow, SUBJECTS, "paced.large");
+        bind("prompt", "paced.small", Map.of());
+        List<RecordHeader> persistent = List.of(new RecordHeader("amqp-delivery-mode", "2".getBytes(UTF_8)));
+        int count = 8;
+        try (Producer producer = client.newProducer()) {
+            for (int i = 0; i < count; i++) {
+                byte[] value = (i + " ".repeat(100_000)).getBytes(UTF_8);
+                producer.send(new ProducerRecord("paced", null, null, value, persistent, 0).withSubject("paced.large"));
+            }
+            producer.flush();
+            await("a full subscriber", PATIENCE, () -> waiting(slow) >= 4);
+            producer.send(record("paced", "paced.small", 0)).join();
+        }
+
+        // Each return of a message is progress, for which the publishers would wait on.
+        Instant end = Instant.now().plus(PATIENCE);
+        while (waiting("prompt") == 0) {
+            assertThat(Instant.now()).isBefore(end);
+            channel.basicReject(channel.basicGet(slow, false).getEnvelope().getDeliveryTag(), true);
+        }
+        for (int i = 0; i < count; i++) {
+            assertThat(next(slow)).startsWith("paced.large=" + i);
+        }
+        awaitRelayed("paced");
+        assertThat(waiting(slow)).isZero();
+    }
+
+    @Test
     void shouldGoOnAfterARecordThatATemporaryQueueRejectsByItsSize() throws Exception {
         client.topics()
                 .create(
@@ -915,6 +950,14 @@ class DurableDestinationsIT {
     private void confirm(String exchange, String key, BasicProperties properties, String text) throws Exception {
         channel.basicPublish(exchange, key, properties, text.getBytes(UTF_8));
         channel.waitForConfirmsOrDie(PATIENCE.toMillis());
+    }
+
+    private long waiting(String queue) {
+        try {
+            return channel.messageCount(queue);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private String next(String queue) {

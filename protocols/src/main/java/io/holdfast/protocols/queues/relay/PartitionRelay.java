@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +36,9 @@ final class PartitionRelay {
 
     private static final int RECORDS_MAX = 4096;
     private static final int RANGES_MAX = 256;
+
+    /** A temporary queue that has not answered within this time gets a cursor of its own. */
+    private static final Duration TEMPORARY_PATIENCE = Duration.ofSeconds(2);
 
     /** So many cursors of lagging queues fit into a command. */
     private static final int STORED_LAGGING_MAX = 2_000;
@@ -215,7 +219,9 @@ final class PartitionRelay {
                 .prove()
                 .thenComposeAsync(
                         ok -> replica.relay().mayHaveQueues()
-                                ? new RelayPass(parts, routes, replica, isWanted, cursor.recordsMax).run(ranges, stable)
+                                ? new RelayPass(parts, routes, replica, isWanted, cursor.recordsMax)
+                                        .run(ranges, stable)
+                                        .answered(TEMPORARY_PATIENCE)
                                 : CompletableFuture.completedFuture(new RelayPass.Result(stable, Map.of())),
                         thread)
                 .whenCompleteAsync(
@@ -244,20 +250,48 @@ final class PartitionRelay {
     }
 
     private void ended(Cursor cursor, RelayPass.Result result) {
+        long from = cursor.offset;
         cursor.offset = result.nextOffset();
         cursor.recordsMax = Math.min(RECORDS_MAX, 2 * cursor.recordsMax);
         cursor.isFull = false;
         cursor.hasWarned = false;
-        result.misses().forEach((queue, miss) -> {
-            if (!lagging.containsKey(queue)) {
-                LOG.warn(
-                        "records of {} from offset {} wait for the bound queue {}, which {}",
-                        replica.group().group(),
-                        miss.offset(),
-                        miss.queue(),
-                        miss.why());
+        result.answers().forEach((queue, answer) -> {
+            if (answer.isDone() && !answer.isCompletedExceptionally()) {
+                answer.join().ifPresent(miss -> missed(queue, miss));
+            } else {
+                awaitAlone(queue, answer, from, result.nextOffset());
             }
-            lagging.computeIfAbsent(queue, absent -> new Cursor()).missed(miss);
         });
+    }
+
+    /** The queue's own cursor stays at the start of the pass until the answer, so no copy is sent twice. */
+    private void awaitAlone(long queue, CompletableFuture<Optional<RelayPass.Miss>> answer, long from, long until) {
+        Cursor own = lagging.computeIfAbsent(queue, absent -> new Cursor());
+        own.offset = from;
+        own.isBusy = true;
+        answer.whenCompleteAsync(
+                (miss, failure) -> {
+                    own.isBusy = false;
+                    if (failure == null) {
+                        own.offset = until;
+                        miss.ifPresent(own::missed);
+                    } else {
+                        failed(own, Errors.refusal(failure));
+                    }
+                    step(false);
+                },
+                thread);
+    }
+
+    private void missed(long queue, RelayPass.Miss miss) {
+        if (!lagging.containsKey(queue)) {
+            LOG.warn(
+                    "records of {} from offset {} wait for the bound queue {}, which {}",
+                    replica.group().group(),
+                    miss.offset(),
+                    miss.queue(),
+                    miss.why());
+        }
+        lagging.computeIfAbsent(queue, absent -> new Cursor()).missed(miss);
     }
 }

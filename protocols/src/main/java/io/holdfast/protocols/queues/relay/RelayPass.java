@@ -1,5 +1,6 @@
 package io.holdfast.protocols.queues.relay;
 
+import com.google.common.collect.Maps;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
@@ -20,14 +21,18 @@ import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
 import io.holdfast.v1.ErrorReason;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +48,9 @@ final class RelayPass {
     private final CopySender copySender;
     private final FutureSequencer sequencer;
     private final MemoryShare memory;
-    private final List<CompletableFuture<?>> sent = new ArrayList<>();
+    /** By {@link #queueOf}. */
+    private final Map<Long, List<CompletableFuture<?>>> sent = new HashMap<>();
+
     private final Map<Long, Miss> misses = new ConcurrentHashMap<>();
     /** For {@link #image}. */
     private final Map<RelayTerms, SubjectRoutes> routesByTerms = new HashMap<>();
@@ -73,8 +80,20 @@ final class RelayPass {
         }
     }
 
-    /** @param misses by {@link #queueOf} */
-    record Result(long nextOffset, Map<Long, Miss> misses) {}
+    /** @param answers by {@link #queueOf}. Each completes when its queue has answered for all its copies */
+    record Result(long nextOffset, Map<Long, CompletableFuture<Optional<Miss>>> answers) {
+        /** @param patience for temporary queues, whose answers wait for their consumers */
+        CompletableFuture<Result> answered(Duration patience) {
+            CompletableFuture<Void> temporary =
+                    of(queue -> queue < 0).completeOnTimeout(null, patience.toMillis(), TimeUnit.MILLISECONDS);
+            return of(queue -> queue > 0).thenCombine(temporary, (one, other) -> this);
+        }
+
+        private CompletableFuture<Void> of(LongPredicate queues) {
+            return CompletableFuture.allOf(
+                    Maps.filterKeys(answers, queues::test).values().toArray(CompletableFuture[]::new));
+        }
+    }
 
     RelayPass(
             BrokerContext parts,
@@ -106,7 +125,7 @@ final class RelayPass {
      * @param ranges of the records that are due; the first begins below {@code until}
      * @throws Refusal if the records cannot be read, or the first cannot be sent
      */
-    CompletableFuture<Result> run(List<RelayRange> ranges, long until) {
+    Result run(List<RelayRange> ranges, long until) {
         TopicRow topic = image.topicIncludingDeleted(replica.group().group().topicId());
         long end = Math.min(until, ranges.get(ranges.size() - 1).until());
         Deque<RelayRange> ahead = new ArrayDeque<>(ranges);
@@ -125,8 +144,12 @@ final class RelayPass {
         if (obstacle != null && firstLeftOut == ranges.get(0).from()) {
             throw obstacle;
         }
-        Result result = new Result(Math.min(read, firstLeftOut), misses);
-        return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new)).thenApply(ok -> result);
+        Map<Long, CompletableFuture<Optional<Miss>>> answers = new HashMap<>();
+        sent.forEach((queue, copies) -> answers.put(
+                queue,
+                CompletableFuture.allOf(copies.toArray(CompletableFuture[]::new))
+                        .thenApply(ok -> Optional.ofNullable(misses.get(queue)))));
+        return new Result(Math.min(read, firstLeftOut), answers);
     }
 
     private void relay(TopicRow topic, RelayTerms terms, LogRecord record, long offset) {
@@ -162,10 +185,11 @@ final class RelayPass {
         recordsLeft--;
         CompletableFuture<PublishOutcome> all = CompletableFuture.completedFuture(PublishOutcome.GONE);
         for (MessageCopy copy : copies) {
-            all = all.thenCombine(send(copy, offset), PublishOutcome::and);
+            CompletableFuture<PublishOutcome> one = send(copy, offset);
+            sent.computeIfAbsent(queueOf(copy), first -> new ArrayList<>()).add(one);
+            all = all.thenCombine(one, PublishOutcome::and);
         }
-        sent.add(
-                all.whenComplete((outcome, failure) -> memory.release(bytes)).thenAccept(parts.metrics()::fromSubject));
+        all.whenComplete((outcome, failure) -> memory.release(bytes)).thenAccept(parts.metrics()::fromSubject);
     }
 
     private void stopAt(long offset, Refusal why) {
