@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rule of the {@link Planner} that makes room. A node above {@link DiskLevel#MIDDLE} gives away its largest replicas, until it is no longer
  * above. So does a node that has no room to copy a partition. If no node takes a replica that is behind for lack of room, it is deleted and
- * copied again, provided that the new copy fits: a replica that stores no entries applies no trims.
+ * copied again, provided that the new copies fit: a replica that stores no entries applies no trims.
  */
 final class DiskRelief {
     /** A replica below this part of its node's average stays, because its move would free next to nothing. */
@@ -32,11 +32,15 @@ final class DiskRelief {
                     .mapToLong(p -> disks.held(cluster.partition(p), giver))
                     .average()
                     .orElse(0);
+            long savings = largestFirst.stream()
+                    .filter(p -> mayLeave(p, giver) && mayCopyAgain(cluster.partition(p), giver))
+                    .mapToLong(p -> Math.max(0, disks.saving(cluster.partition(p), giver)))
+                    .sum();
             for (int p : largestFirst) {
                 PlannedPartition partition = cluster.partition(p);
                 boolean isWorthIt = disks.held(partition, giver) > average * SMALL || disks.isStuck(partition, giver);
                 if (isWorthIt && needsRelief(partition, giver) && mayLeave(p, giver)) {
-                    relieve(p, giver);
+                    relieve(p, giver, savings);
                 }
             }
         }
@@ -56,20 +60,25 @@ final class DiskRelief {
                 && partition.nodes().stream().allMatch(node -> node == giver || cluster.works(partition, node));
     }
 
-    private void relieve(int p, int giver) {
+    private boolean mayCopyAgain(PlannedPartition partition, int giver) {
+        return disks.isStuck(partition, giver)
+                && !partition.moving()
+                && partition.nodes().size() > 2
+                && cluster.takes(giver);
+    }
+
+    /** @param savings of new copies of all the giver's stuck replicas, because one alone may free too little */
+    private void relieve(int p, int giver, long savings) {
         PlannedPartition partition = cluster.partition(p);
         boolean isStuck = disks.isStuck(partition, giver);
         List<Integer> after = new ArrayList<>(partition.nodes());
         after.remove((Integer) giver);
+        long saving = disks.saving(partition, giver);
         Integer taker = taker(p, giver, isStuck);
         if (taker != null) {
             after.add(taker);
             cluster.giveAway(p, after, giver, "the disk of node " + giver + " has too little room");
-        } else if (isStuck
-                && !partition.moving()
-                && after.size() >= 2
-                && cluster.takes(giver)
-                && disks.fitsAnew(partition, giver)) {
+        } else if (mayCopyAgain(partition, giver) && disks.fitsAnew(giver, saving > 0 ? savings : saving)) {
             cluster.change(p, after, "node " + giver + " has room for a new copy only without its old one");
         }
     }

@@ -101,9 +101,14 @@ final class PlannedDisks {
         return arriving.getOrDefault(node, 0L) + missing(partition, node);
     }
 
-    /** Whether a node could delete its replica, and then have room for a new copy. */
-    boolean fitsAnew(PlannedPartition partition, int node) {
-        long more = arriving.getOrDefault(node, 0L) + bytes(partition) - held(partition, node);
+    /** How much smaller a new copy would be than the node's replica. */
+    long saving(PlannedPartition partition, int node) {
+        return held(partition, node) - bytes(partition);
+    }
+
+    /** Whether a node has room after it has replaced replicas by new copies that are so much smaller. */
+    boolean fitsAnew(int node, long saving) {
+        long more = arriving.getOrDefault(node, 0L) - saving;
         return DiskLevel.of(disks.get(node), more) != DiskLevel.FULL;
     }
 

@@ -117,6 +117,23 @@ class DiskPlansTest {
     }
 
     @Test
+    void shouldCopyStuckReplicasAgainThatMakeRoomOnlyTogether() {
+        DiskModel model = DiskModel.of(0, 0, 500);
+        for (int p = 0; p < 6; p++) {
+            model.add(90, List.of(1, 2, 3));
+            model.outdated.put(model.replica(p, 3), 95L);
+            model.set(p, false, Set.of(3));
+        }
+        assertThat(model.settle()).isEmpty();
+
+        model.sizes.replaceAll(before -> 30L); // trims
+        model.settle();
+
+        assertThat(model.reports().get(3).isNearlyFull()).isFalse();
+        assertThat(model.partitions).allMatch(partition -> partition.nodes().size() == 3);
+    }
+
+    @Test
     void shouldKeepAStuckReplicaWhileAnotherOneIsBehind() {
         DiskModel model = DiskModel.of(0, 0, 410, 0).add(100, List.of(1, 2, 3));
         model.outdated.put(model.replica(0, 3), 600L);
