@@ -28,6 +28,8 @@ import java.util.stream.Stream;
  * were written and flushed later. It reads the journal of faults.c, which describes the layout.
  */
 final class LostWrites {
+    private static final int SECTOR_BYTES = 512;
+
     private final Path folder;
     private final WriteJournal journal;
     private final Map<Long, Path> files = new HashMap<>();
@@ -163,7 +165,10 @@ final class LostWrites {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             boolean grew = channel.size() > change.oldSize();
             long written = grew ? channel.size() - change.offset() : change.length();
-            long end = change.offset() + (long) (written * keptShare);
+            // A disk replaces a sector as a whole.
+            boolean isAtomic =
+                    !grew && change.offset() / SECTOR_BYTES == (change.offset() + written - 1) / SECTOR_BYTES;
+            long end = change.offset() + (isAtomic ? 0 : (long) (written * keptShare));
             long from = Math.max(change.offset(), inPages ? end / PAGE_BYTES * PAGE_BYTES : end);
             long kept = from - change.offset();
             if (kept < change.length()) {

@@ -84,6 +84,10 @@ class LostWritesTest extends OnFaultyDisk {
                 write(data.resolve("log"), "flushed,", true);
                 write(data.resolve("log"), "x".repeat(PAGES * PAGE_BYTES), false);
             }
+            case "mark" -> {
+                write(data.resolve("log"), "the old mark", true);
+                Files.writeString(data.resolve("log"), "THE NEW MARK", StandardOpenOption.WRITE);
+            }
             case "roll" -> roll(data);
             case "again" -> write(data.resolve("log"), "more,", false);
             default -> throw new IllegalArgumentException(args[0]);
@@ -134,6 +138,11 @@ class LostWritesTest extends OnFaultyDisk {
         assertThat(disk.lose(0)).isEqualTo(1);
         assertThat(data.resolve("log")).hasContent("flushed,");
         assertThat(disk.lose(0)).as("a second time").isZero();
+    }
+
+    @Test
+    void shouldNotTearAnOverwriteWithinOneSector() throws Exception {
+        assertThat(torn("mark", 20)).containsOnly("the old mark", "THE NEW MARK");
     }
 
     @Test
