@@ -37,9 +37,6 @@ final class PartitionRelay {
     private static final int RECORDS_MAX = 4096;
     private static final int RANGES_MAX = 256;
 
-    /** A temporary queue that has not answered within this time gets a cursor of its own. */
-    private static final Duration TEMPORARY_PATIENCE = Duration.ofSeconds(2);
-
     /** So many cursors of lagging queues fit into a command. */
     private static final int STORED_LAGGING_MAX = 2_000;
 
@@ -219,9 +216,7 @@ final class PartitionRelay {
                 .prove()
                 .thenComposeAsync(
                         ok -> replica.relay().mayHaveQueues()
-                                ? new RelayPass(parts, routes, replica, isWanted, cursor.recordsMax)
-                                        .run(ranges, stable)
-                                        .answered(TEMPORARY_PATIENCE)
+                                ? new RelayPass(parts, routes, replica, isWanted, cursor.recordsMax).run(ranges, stable)
                                 : CompletableFuture.completedFuture(new RelayPass.Result(stable, Map.of())),
                         thread)
                 .whenCompleteAsync(

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 final class RelayPass {
     /** Of the copies. A pass takes at least one record. */
     private static final long BYTES_MAX = 1 << 20;
+
+    /** The answers of a temporary queue can wait for its consumers. */
+    private static final Duration TEMPORARY_PATIENCE = Duration.ofSeconds(2);
 
     private final BrokerContext parts;
     private final RelayRoutes routes;
@@ -51,6 +55,7 @@ final class RelayPass {
     /** By {@link #queueOf}. */
     private final Map<Long, List<CompletableFuture<?>>> sent = new HashMap<>();
 
+    private final List<Runnable> releases = new ArrayList<>();
     private final Map<Long, Miss> misses = new ConcurrentHashMap<>();
     /** For {@link #image}. */
     private final Map<RelayTerms, SubjectRoutes> routesByTerms = new HashMap<>();
@@ -82,13 +87,6 @@ final class RelayPass {
 
     /** @param answers by {@link #queueOf}. Each completes when its queue has answered for all its copies */
     record Result(long nextOffset, Map<Long, CompletableFuture<Optional<Miss>>> answers) {
-        /** @param patience for temporary queues, whose answers wait for their consumers */
-        CompletableFuture<Result> answered(Duration patience) {
-            CompletableFuture<Void> temporary =
-                    of(queue -> queue < 0).completeOnTimeout(null, patience.toMillis(), TimeUnit.MILLISECONDS);
-            return of(queue -> queue > 0).thenCombine(temporary, (one, other) -> this);
-        }
-
         private CompletableFuture<Void> of(LongPredicate queues) {
             return CompletableFuture.allOf(
                     Maps.filterKeys(answers, queues::test).values().toArray(CompletableFuture[]::new));
@@ -120,12 +118,12 @@ final class RelayPass {
     }
 
     /**
-     * Blocks for the disk.
+     * Blocks for the disk. Completes when the queues have answered, except for temporary ones that are late.
      *
      * @param ranges of the records that are due; the first begins below {@code until}
      * @throws Refusal if the records cannot be read, or the first cannot be sent
      */
-    Result run(List<RelayRange> ranges, long until) {
+    CompletableFuture<Result> run(List<RelayRange> ranges, long until) {
         TopicRow topic = image.topicIncludingDeleted(replica.group().group().topicId());
         long end = Math.min(until, ranges.get(ranges.size() - 1).until());
         Deque<RelayRange> ahead = new ArrayDeque<>(ranges);
@@ -149,7 +147,13 @@ final class RelayPass {
                 queue,
                 CompletableFuture.allOf(copies.toArray(CompletableFuture[]::new))
                         .thenApply(ok -> Optional.ofNullable(misses.get(queue)))));
-        return new Result(Math.min(read, firstLeftOut), answers);
+        Result result = new Result(Math.min(read, firstLeftOut), answers);
+        CompletableFuture<Void> temporary = result.of(queue -> queue < 0)
+                .completeOnTimeout(null, TEMPORARY_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        return result.of(queue -> queue > 0).thenCombine(temporary, (one, other) -> {
+            releases.forEach(Runnable::run); // a late queue has its copies in its own memory
+            return result;
+        });
     }
 
     private void relay(TopicRow topic, RelayTerms terms, LogRecord record, long offset) {
@@ -189,7 +193,10 @@ final class RelayPass {
             sent.computeIfAbsent(queueOf(copy), first -> new ArrayList<>()).add(one);
             all = all.thenCombine(one, PublishOutcome::and);
         }
-        all.whenComplete((outcome, failure) -> memory.release(bytes)).thenAccept(parts.metrics()::fromSubject);
+        AtomicLong taken = new AtomicLong(bytes);
+        Runnable release = () -> memory.release(taken.getAndSet(0));
+        releases.add(release);
+        all.whenComplete((outcome, failure) -> release.run()).thenAccept(parts.metrics()::fromSubject);
     }
 
     private void stopAt(long offset, Refusal why) {
