@@ -49,6 +49,7 @@ import org.apache.rocketmq.client.producer.TransactionListener;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.client.utils.MessageUtil;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.RPCHook;
@@ -295,6 +296,20 @@ class RocketMqIT {
         assertThat(producer.send(reused).getQueueOffset()).isOne();
         reused.setTags("other");
         assertThat(producer.send(reused).getQueueOffset()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldRecognizeARepeatedHalfMessageInATopicWithADedupWindow() throws Exception {
+        CommandLineRun.run(0, "topic", "create", "retried", "--dedup-window", "1h", "--address", cluster.address(1));
+        TransactionMQProducer shop = transactional("retrying");
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            Message half = message("retried", "undecided");
+            MessageAccessor.putProperty(half, "UNIQ_KEY", "AB".repeat(16));
+            shop.sendMessageInTransaction(half, UNKNOW);
+        }
+
+        assertThat(client.schedules().listPrepared("retried", "", 0).records()).hasSize(1);
     }
 
     @Test

@@ -24,10 +24,10 @@ final class ReusedIds {
 
     /** Only in the first transaction of an object does the partition recognize a repeated half message. */
     static void distinguish(RocketMqMessage message, Record.Builder record, TopicConfig topic) {
-        if (!record.getPreparedBy().isEmpty()
-                && (message.wasConsumed() || message.properties().containsKey(RECEIPT))) {
+        boolean isHalf = !record.getPreparedBy().isEmpty();
+        if (isHalf && (message.wasConsumed() || message.properties().containsKey(RECEIPT))) {
             addVariant(record, UUID.randomUUID().toString());
-        } else if (topic.hasDedupWindow()) {
+        } else if (!isHalf && topic.hasDedupWindow()) {
             addVariant(record, contentHash(message));
         }
     }
