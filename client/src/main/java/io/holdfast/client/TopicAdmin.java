@@ -115,21 +115,19 @@ public final class TopicAdmin {
      *     that of the topic
      */
     public Topic update(String name, TopicConfig config) {
-        UpdateTopicRequest.Builder request = UpdateTopicRequest.newBuilder()
-                .setName(name)
-                .setConfig(TopicMessages.toProto(config))
-                .setUpdateMask(TopicMessages.allSettings(config));
-        return update(request.build());
+        return update(replacement(name, config).build());
     }
 
     /** Throws what {@link #update(String, TopicConfig)} would throw, and changes nothing. */
     public void validateUpdate(String name, TopicConfig config) {
-        update(UpdateTopicRequest.newBuilder()
+        update(replacement(name, config).setPlanOnly(true).build());
+    }
+
+    private UpdateTopicRequest.Builder replacement(String name, TopicConfig config) {
+        return UpdateTopicRequest.newBuilder()
                 .setName(name)
                 .setConfig(TopicMessages.toProto(config))
-                .setUpdateMask(TopicMessages.allSettings(config))
-                .setPlanOnly(true)
-                .build());
+                .setUpdateMask(TopicMessages.allSettings(config, get(name, true).config()));
     }
 
     private Topic update(UpdateTopicRequest request) {

@@ -104,7 +104,8 @@ class UpgradeIT {
             cluster.start(PATIENCE);
             client = HoldfastClient.connect(addresses);
             client.topics().create("numbers", PARTITIONS, 3);
-            client.topics().create("steps", PARTITIONS, 3);
+            TopicConfig config = client.topics().create("steps", PARTITIONS, 3).config();
+            client.topics().update("steps", config); // names each setting, as holdfast apply does
             try (protocols;
                     ReleasedClients clients = new ReleasedClients(release, folder, addresses, "numbers");
                     KafkaProducer<String, String> producer =
