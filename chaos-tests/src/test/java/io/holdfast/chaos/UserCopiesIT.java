@@ -172,11 +172,35 @@ class UserCopiesIT {
                 "password: secret",
                 "permissions: [read topic orders]",
                 "permissions: [publish topic]",
+                "permissions: [publish exchange events]",
+                "roles: shop, ops",
                 "connections: many")) {
             apply(first, 3, "users:\n  new: {}\n  robot:\n    " + wrong);
         }
         apply(first, 3, "users:\n  sso.anna:\n    roles: [administrator]");
         assertThat(first.users()).isEqualTo(before);
+    }
+
+    @Test
+    void shouldReadPermissionsThatAreAlignedInColumns() throws IOException {
+        assertThat(apply(first, 0, FILE.replace("- publish topic orders", "- publish  topic   orders")))
+                .contains("0 changed");
+    }
+
+    @Test
+    void shouldMoveThePermissionWithWhichItsCallerApplies() throws IOException {
+        Path certificates = first.site.cluster().certificates();
+        CommandLineRun.run(0, "certificate", "create", "--out", certificates.toString(), "--user", "ci");
+        Site ci = new Site(first.site, certificates.resolve("ci").toString());
+        String direct = "users: {ci: {permissions: [alter cluster]}}";
+        apply(first, 0, direct);
+
+        apply(ci, 0, "roles: {a: {permissions: [alter cluster]}}\nusers: {ci: {roles: [a]}}");
+        apply(ci, 0, "roles: {a: {}, b: {permissions: [alter cluster]}}\nusers: {ci: {roles: [b]}}");
+        apply(ci, 0, direct);
+
+        assertThat(apply(ci, 0, direct)).contains("0 changed");
+        assertThat(first.names()).doesNotContain("role:a");
     }
 
     @Test

@@ -7,7 +7,9 @@ import io.holdfast.cli.security.Grantees;
 import io.holdfast.client.Grantee;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Permission;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,23 +20,45 @@ import org.jspecify.annotations.Nullable;
 final class GranteeChanges {
     private GranteeChanges() {}
 
-    /** The caller's own user comes last, because the change may take its permissions. */
+    /** The caller's own user and the roles that stop altering the cluster come last, because the other changes need that permission. */
     static List<Change> between(HoldfastClient client, Map<String, ObjectNode> file) {
         Map<String, Grantee> present = Grantees.read(client, false);
         String caller = client.security().caller();
         List<Change> changes = new ArrayList<>();
-        List<Change> own = new ArrayList<>();
+        Deque<Change> last = new ArrayDeque<>();
         file.forEach((name, text) -> {
             Grantee before = present.get(name);
             Grantee after = GranteeText.read(name, text, before, Grantees.text(name));
             boolean isNothing = after.account() == null && after.permissions().isEmpty();
-            if (before == null ? !isNothing : !before.equals(after)) {
-                (name.equals(caller) ? own : changes)
+            if (before == null ? isNothing : before.equals(after)) {
+                return;
+            }
+            if (before != null && name.equals(caller)) {
+                last.addFirst(new Change(text(before, after), () -> {}, () -> writeCaller(client, before, after)));
+            } else {
+                boolean stopsAltering = before != null && !altering(after).containsAll(altering(before));
+                (stopsAltering ? last : changes)
                         .add(new Change(text(before, after), () -> {}, () -> Grantees.write(client, before, after)));
             }
         });
-        changes.addAll(own);
+        changes.addAll(last);
         return changes;
+    }
+
+    /** The permission to alter the cluster can move between the caller and its roles. So it is granted first, and revoked last. */
+    private static void writeCaller(HoldfastClient client, Grantee before, Grantee after) {
+        Set<Permission> both = Sets.union(after.permissions(), altering(before));
+        Grantee granted = new Grantee(before.name(), both, before.account(), before.source());
+        Grantee imported = new Grantee(before.name(), both, after.account(), after.source());
+        Grantees.write(client, before, granted);
+        Grantees.write(client, granted, imported);
+        Grantees.write(client, imported, after);
+    }
+
+    private static Set<Permission> altering(Grantee grantee) {
+        return Sets.filter(
+                grantee.permissions(),
+                one -> one.action() == Permission.Action.ALTER && one.type() == Permission.ResourceType.CLUSTER);
     }
 
     private static String text(@Nullable Grantee before, Grantee after) {

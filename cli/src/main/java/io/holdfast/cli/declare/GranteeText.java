@@ -3,14 +3,18 @@ package io.holdfast.cli.declare;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
 import io.holdfast.client.Grantee;
 import io.holdfast.client.Grantee.Account;
 import io.holdfast.client.Permission;
 import io.holdfast.client.UserLimits;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.node.config.Choices;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.Numbers;
 import io.holdfast.node.config.Units;
+import io.holdfast.node.security.PermissionRules;
+import io.holdfast.node.security.UserChanges;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -62,9 +66,14 @@ final class GranteeText {
             Set<Permission> permissions = new HashSet<>();
             texts(text, PERMISSIONS).forEach(line -> permissions.add(permission(name, line)));
             Account before = Objects.requireNonNullElse(present == null ? null : present.account(), Account.NEW);
+            Set<Permission> held = present == null ? Set.of() : present.permissions();
+            Sets.difference(permissions, held)
+                    .forEach(one -> PermissionRules.check(
+                            name, one.action().name(), one.type().name(), one.resource()));
+            texts(text, ROLES).forEach(UserChanges::checkRole);
             return new Grantee(
                     name, permissions, isRole ? null : account(text, before), present == null ? "" : present.source());
-        } catch (IllegalArgumentException | ArithmeticException e) {
+        } catch (IllegalArgumentException | ArithmeticException | Refusal e) {
             throw new ConfigException(where + ": " + e.getMessage());
         }
     }
@@ -115,9 +124,9 @@ final class GranteeText {
         return items;
     }
 
-    /** The name of a group can have spaces. */
+    /** The name of a group can have spaces, also at its start. */
     private static Permission permission(String grantee, String line) {
-        String[] words = line.split(" ", 3);
+        String[] words = line.split("(?<=\\hgroup) |\\h+", 3);
         try {
             Permission.Action action = Choices.of(words[0], List.of(Permission.Action.values()), GranteeText::word);
             Permission.ResourceType type = Choices.of(

@@ -34,9 +34,9 @@ final class RabbitDefinitions {
     static final String FEDERATION =
             "Holdfast has no federation. Run a shovel on a RabbitMQ node, with Holdfast's AMQP address at one end";
 
-    /** A file of Holdfast can be JSON too, but its first section has another name. */
-    private static final Pattern START =
-            Pattern.compile("\\s*(//.*\\s*){0,20}+\\{(?!\\s*\"(topics|consumer-groups|namespaces)\")");
+    /** A file of Holdfast can be JSON too, but its first section has another name, or is no list. */
+    private static final Pattern START = Pattern.compile(
+            "\\s*(//.*\\s*){0,20}+\\{(?!\\s*\"(topics|consumer-groups|namespaces)\")(?!\\s*\"(roles|users)\"\\s*:\\s*\\{)");
 
     private static final Pattern SECTION = Pattern.compile(
             "\"(rabbit(mq)?_version\"\\s*:|(vhosts|users|policies|parameters|queues|exchanges|bindings)\"\\s*:\\s*\\[)");

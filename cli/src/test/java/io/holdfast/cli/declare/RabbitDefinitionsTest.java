@@ -168,7 +168,13 @@ class RabbitDefinitionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{\"namespaces\": {\"/\": {\"bindings\": []}}}", "topics: {\"queues\": []}", "{}"})
+    @ValueSource(
+            strings = {
+                "{\"namespaces\": {\"/\": {\"bindings\": []}}}",
+                "{\"roles\": {}, \"namespaces\": {\"/\": {\"bindings\": []}}}",
+                "topics: {\"queues\": []}",
+                "{}"
+            })
     void shouldLeaveHoldfastsOwnFilesAlone(String text) {
         assertThat(RabbitDefinitions.recognizes(text)).isFalse();
     }

@@ -13,7 +13,6 @@ import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
 import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.node.request.SubjectAccess;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.CheckPermissionRequest;
@@ -34,10 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The operations of SecurityService about permissions. */
 final class PermissionOperations {
-    private static final int RESOURCE_CHARACTERS_MAX = 300;
     private static final int PERMISSIONS_AT_ONCE_MAX = 1_000;
-    private static final Set<Action> ACTIONS_ON_SUBJECTS =
-            Set.of(Action.ACTION_PUBLISH, Action.ACTION_CONSUME, Action.ACTION_CREATE);
     private static final Set<ResourceType> NEWER_TYPES =
             Set.of(ResourceType.RESOURCE_TYPE_SUBJECT, ResourceType.RESOURCE_TYPE_EXCHANGE);
 
@@ -49,7 +45,7 @@ final class PermissionOperations {
 
     CompletableFuture<GrantPermissionsResponse> grantPermissions(
             RequestContext context, GrantPermissionsRequest request) {
-        request.getPermissionsList().forEach(PermissionOperations::check);
+        request.getPermissionsList().forEach(PermissionRules::check);
         return submit(
                         context,
                         ChangePermissionsCommand.newBuilder()
@@ -94,51 +90,6 @@ final class PermissionOperations {
                 });
     }
 
-    private static void check(Permission permission) {
-        String grantee = permission.getGrantee();
-        if (grantee.startsWith(Users.ROLE)) {
-            UserChanges.checkRole(grantee.substring(Users.ROLE.length()));
-        } else {
-            UserChanges.checkUser(grantee);
-        }
-        checkMeaning(permission.getAction(), permission.getResourceType(), permission.getResource());
-        if (permission.getResourceType() == ResourceType.RESOURCE_TYPE_SUBJECT) {
-            SubjectAccess.checkGranted(permission.getResource());
-            if (!ACTIONS_ON_SUBJECTS.contains(permission.getAction())) {
-                throw Refusal.invalid("grant publish, consume or create: other actions have no meaning for subjects");
-            }
-        } else if (permission.getResource().length() > RESOURCE_CHARACTERS_MAX) {
-            throw Refusal.invalid("name the resource, or a prefix of its name, with at most " + RESOURCE_CHARACTERS_MAX
-                    + " characters");
-        }
-    }
-
-    private static void checkMeaning(Action action, ResourceType type, String resource) {
-        if (action == Action.ACTION_UNSPECIFIED || action == Action.UNRECOGNIZED) {
-            throw Refusal.invalid("set an action that this version knows");
-        }
-        if (type == ResourceType.RESOURCE_TYPE_UNSPECIFIED || type == ResourceType.UNRECOGNIZED) {
-            throw Refusal.invalid("set a resource type that this version knows");
-        }
-        if (type == ResourceType.RESOURCE_TYPE_SUBJECT) {
-            SubjectNames.filter(resource);
-            return;
-        }
-        if (resource.isEmpty() != (type == ResourceType.RESOURCE_TYPE_CLUSTER)) {
-            throw Refusal.invalid("name the resource, or a prefix that ends with *; only the cluster has no name");
-        }
-        if (type == ResourceType.RESOURCE_TYPE_EXCHANGE && !resource.contains("/") && !resource.endsWith("*")) {
-            throw Refusal.invalid("name the exchange as NAMESPACE/NAME, or as '/" + resource + "' in the namespace /");
-        }
-        // The names of consumer groups and exchanges can contain a *.
-        if (type != ResourceType.RESOURCE_TYPE_GROUP
-                && type != ResourceType.RESOURCE_TYPE_EXCHANGE
-                && resource.indexOf('*') >= 0
-                && resource.indexOf('*') < resource.length() - 1) {
-            throw Refusal.invalid("write * only at the end of a prefix, not as in '" + resource + "'");
-        }
-    }
-
     CompletableFuture<ListPermissionsResponse> listPermissions(RequestContext context, ListPermissionsRequest request) {
         if (request.getResourceType() == ResourceType.RESOURCE_TYPE_SUBJECT) {
             SubjectNames.filter(request.getResource());
@@ -180,7 +131,7 @@ final class PermissionOperations {
     }
 
     CompletableFuture<CheckPermissionResponse> checkPermission(RequestContext context, CheckPermissionRequest request) {
-        checkMeaning(request.getAction(), request.getResourceType(), request.getResource());
+        PermissionRules.checkMeaning(request.getAction(), request.getResourceType(), request.getResource());
         Principal principal = request.getUser().isEmpty() ? context.principal() : Principal.ofUser(request.getUser());
         Need need = new Need(request.getAction(), request.getResourceType(), request.getResource());
         Decision decision = principal.isNode()

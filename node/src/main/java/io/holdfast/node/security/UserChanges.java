@@ -33,7 +33,7 @@ public final class UserChanges {
         this.node = node;
     }
 
-    static void checkRole(String name) {
+    public static void checkRole(String name) {
         if (!NAME.matcher(name).matches()) {
             throw Refusal.invalid("name a role with 1 to 255 characters of a-z A-Z 0-9 . _ - @ : | / + = # ' ~ %");
         }
