@@ -1,10 +1,12 @@
 package io.holdfast.cli.copy;
 
 import io.holdfast.cli.security.Grantees;
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.Grantee;
 import io.holdfast.client.Grantee.Account;
 import io.holdfast.client.Grantee.Secrets;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +27,9 @@ public final class UserCopy {
      * originals.
      */
     private static final String RESTORED = "backup:";
+
+    /** Logins and administrators can change a user meanwhile. */
+    private static final int DETACH_ATTEMPTS = 10;
 
     private final HoldfastClient target;
     private final String targetId;
@@ -48,6 +53,19 @@ public final class UserCopy {
 
     /** Detaches the copies of each cluster that no topic follows any more. Otherwise a later promotion would undo changes of them. */
     public static void detach(HoldfastClient target) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                detachOnce(target);
+                return;
+            } catch (HoldfastException e) {
+                if (e.reason() != ErrorReason.VERSION_MISMATCH || attempt == DETACH_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static void detachOnce(HoldfastClient target) {
         List<String> followed = target.mirrors().list().stream()
                 .filter(MirrorStatus::isReadOnly)
                 .map(MirrorStatus::source)

@@ -94,8 +94,9 @@ enum UserChoice {
                 UserCopy.detach(target);
             }
         } catch (HoldfastException e) {
-            Output.error("if a mirror has copied users, they still follow their source at a later promotion: "
-                    + e.getMessage());
+            Output.error(
+                    "run holdfast mirror promote --force for a promoted topic, or a later promotion resets the copied users: "
+                            + e.getMessage());
         }
     }
 
