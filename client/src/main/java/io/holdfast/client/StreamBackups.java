@@ -2,7 +2,6 @@ package io.holdfast.client;
 
 import io.holdfast.v1.CopyGapsRequest;
 import io.holdfast.v1.DescribeStreamRequest;
-import io.holdfast.v1.DescribeStreamResponse;
 import io.holdfast.v1.ListGapsRequest;
 import io.holdfast.v1.ListGapsResponse;
 import io.holdfast.v1.StreamGaps;
@@ -54,21 +53,15 @@ public final class StreamBackups {
                 .getApplied();
     }
 
-    /** Whether a subject of the stream has more than so many records. */
-    public boolean hasSubjectAbove(String stream, long records) {
-        DescribeStreamRequest.Builder request =
-                DescribeStreamRequest.newBuilder().setTopic(stream).setCountSubjects(">");
-        while (true) {
-            DescribeStreamResponse page = calls.repeat(
-                    StreamServiceGrpc::newBlockingStub, service -> service.describeStream(request.build()));
-            if (page.getSubjectRecordsMap().values().stream().anyMatch(count -> count > records)) {
-                return true;
-            }
-            request.setSubjectsSkipped(request.getSubjectsSkipped() + page.getSubjectRecordsCount());
-            if (request.getSubjectsSkipped() >= page.getMatchingSubjects()) {
-                return false;
-            }
-        }
+    /** The highest number of records that one subject has. 0 if the leader has version 0.3. */
+    public long subjectRecordsMost(String stream) {
+        DescribeStreamRequest request = DescribeStreamRequest.newBuilder()
+                .setTopic(stream)
+                .setCountSubjects(">")
+                .setSubjectsSkipped(Integer.MAX_VALUE)
+                .build();
+        return calls.repeat(StreamServiceGrpc::newBlockingStub, service -> service.describeStream(request))
+                .getSubjectRecordsMost();
     }
 
     /** Deletes the records that a restored stream does not keep once they are settled. Call it when all its groups have their positions. */

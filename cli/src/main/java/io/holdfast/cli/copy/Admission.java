@@ -89,12 +89,14 @@ public record Admission(HoldfastClient client, boolean isLogNewer, boolean isPla
         long ofOneSubjectAtMost = state.records() - state.subjects() + 1;
         try {
             return ofOneSubjectAtMost > limit
-                    && (isLogNewer || client.backups().streams().hasSubjectAbove(topic, limit));
+                    && (isLogNewer || client.backups().streams().subjectRecordsMost(topic) > limit);
         } catch (HoldfastException e) {
             if (e.reason() != ErrorReason.PERMISSION_DENIED) {
                 throw e;
             }
-            return true;
+            Output.error("cannot count the subjects of topic " + topic + ", so its limit for them applies at once: "
+                    + e.getMessage());
+            return false;
         }
     }
 

@@ -106,7 +106,8 @@ final class StreamOperations {
             ReplicaStream stream, SubjectFilter filter, int skipped, DescribeStreamResponse.Builder state) {
         long[] bytes = {0};
         stream.forEachSubject(filter, (subject, records) -> {
-            state.setMatchingSubjects(state.getMatchingSubjects() + 1);
+            state.setMatchingSubjects(state.getMatchingSubjects() + 1)
+                    .setSubjectRecordsMost(Math.max(state.getSubjectRecordsMost(), records));
             if (state.getMatchingSubjects() > Integer.toUnsignedLong(skipped) && bytes[0] < SUBJECT_PAGE_BYTES) {
                 state.putSubjectRecords(subject.toString(), records);
                 bytes[0] += SUBJECT_ENTRY_BYTES + Utf8.encodedLength(subject.toString());
