@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.MirrorAdmin;
+import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -15,7 +17,7 @@ import io.holdfast.client.TopicPartition;
 import io.holdfast.client.Transaction;
 import java.util.List;
 
-/** What level 5 stores of a deletion by id, a trim of aborted records, and a refused restore. */
+/** What level 5 stores of a deletion by id, trims of gaps in a topic and in a mirror, and a refused restore. */
 record StoredDeletions(HoldfastClient client, String topic) {
     void write() {
         client.topics().delete(topic, client.topics().create(topic, 1, 1).id());
@@ -28,6 +30,8 @@ record StoredDeletions(HoldfastClient client, String topic) {
             commit(producer, "kept");
         }
         client.topics().trim(partition(), 2);
+        MirroredTopic mirror = new StoredMirrors(client).fill(topic + "-mirror");
+        client.mirrors().copyBatches(mirror, 0, new MirrorAdmin.Part(9, List.of(), 9, 7));
 
         // The second batch alone would fit.
         StoredBatch kept = read(2).get(0);
@@ -54,6 +58,10 @@ record StoredDeletions(HoldfastClient client, String topic) {
         assertOffsets();
         assertThat(read(1)).hasSize(1).isEqualTo(read(2));
         assertThatThrownBy(() -> read(0)).hasMessageContaining("offset 0 is not in the log");
+
+        TopicPartition mirror = TopicPartition.of(topic + "-mirror", 0);
+        assertThat(client.topics().offset(mirror, Position.earliest())).isEqualTo(7);
+        assertThat(client.backups().read(mirror, 6, 9, 1 << 20).batches()).hasSize(1);
     }
 
     private List<StoredBatch> read(long offset) {
