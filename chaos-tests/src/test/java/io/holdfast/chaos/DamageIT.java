@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.ScrubStatus;
 import io.holdfast.client.TopicConfig;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -47,9 +48,13 @@ class DamageIT extends CrashingCluster {
 
         flipAByte(follower, 0);
         TestCluster.await("scrubbing to find it", PATIENCE, () -> {
-            client.cluster().startScrub(cluster.address(follower));
-            return client.cluster().scrubStatus(cluster.address(follower)).damaged().stream()
-                    .anyMatch(found -> found.partition().partition() == 0);
+            ScrubStatus last = client.cluster().scrubStatus(cluster.address(follower));
+            boolean isFound =
+                    last.damaged().stream().anyMatch(found -> found.partition().partition() == 0);
+            if (!isFound && !last.running()) { // a new scrub forgets what the last one has found
+                client.cluster().startScrub(cluster.address(follower));
+            }
+            return isFound;
         });
         awaitReplaced(follower, 0, ends.get(0), 1);
         assertThat(LogChecker.checksum(client, cluster.address(follower), TOPIC, 0, ends.get(0)))
