@@ -421,8 +421,13 @@ class RocketMqIT {
             assertThat(gap.bodies()).isEmpty();
             assertThat(gap.nextOffset()).isOne();
 
-            socket.publish("gaps", 0, "kept");
+            socket.publish("gaps", 0, "deleted");
             client.topics().trim(io.holdfast.client.TopicPartition.of("gaps", 0), 1);
+            assertThat(socket.pull("gaps", "gaps", 0, 0, Duration.ZERO).bodies())
+                    .containsExactly("deleted");
+
+            socket.publish("gaps", 0, "kept");
+            client.topics().trim(io.holdfast.client.TopicPartition.of("gaps", 0), 2);
             Response moved = socket.ask(Request.pull("gaps", "gaps", 0, 0, Duration.ZERO));
             assertThat(moved.code()).isEqualTo(21);
             assertThat(socket.pull(
