@@ -789,11 +789,10 @@ class DurableDestinationsIT {
         }
 
         // Each return of a message is progress, for which the publishers would wait on.
-        Instant end = Instant.now().plus(PATIENCE);
-        while (waiting("prompt") == 0) {
-            assertThat(Instant.now()).isBefore(end);
-            channel.basicReject(channel.basicGet(slow, false).getEnvelope().getDeliveryTag(), true);
-        }
+        await("the other queue", PATIENCE, () -> {
+            giveBackOne(slow);
+            return waiting("prompt") > 0;
+        });
         for (int i = 0; i < count; i++) {
             assertThat(next(slow)).startsWith("paced.large=" + i);
         }
@@ -950,6 +949,14 @@ class DurableDestinationsIT {
     private void confirm(String exchange, String key, BasicProperties properties, String text) throws Exception {
         channel.basicPublish(exchange, key, properties, text.getBytes(UTF_8));
         channel.waitForConfirmsOrDie(PATIENCE.toMillis());
+    }
+
+    private void giveBackOne(String queue) {
+        try {
+            channel.basicReject(channel.basicGet(queue, false).getEnvelope().getDeliveryTag(), true);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private long waiting(String queue) {
