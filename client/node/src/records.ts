@@ -154,9 +154,9 @@ export function startAt(start: Start | number = 'earliest'): ApiStart {
   throw new TypeError("start must be 'earliest', 'latest', a Date or an offset");
 }
 
-/** Waits for a callback that returns a promise. */
-export async function reportDeleted(deleted: DeletedRecords, { onDeleted }: ReceiveOptions): Promise<void> {
-  if (onDeleted) return onDeleted(deleted);
+/** The callback can return a promise. */
+export function reportDeleted(deleted: DeletedRecords, { onDeleted }: ReceiveOptions): Promise<void> {
+  if (onDeleted) return Promise.resolve(onDeleted(deleted));
   throw new HoldfastError('RECORDS_DELETED', `give onDeleted to continue: the offsets ${deleted.fromOffset} to ${deleted.untilOffset - 1}`
     + ` of ${deleted.topic}/${deleted.partition} were deleted before they were read`);
 }
