@@ -96,7 +96,7 @@ public final class SurvivingReplica {
 
     /** Fails if the closed replica cannot be opened, and marks it as stopped. */
     public void checkOpens() throws IOException {
-        offline(Long.MAX_VALUE, machine -> {});
+        offline(Long.MAX_VALUE, -1, machine -> {});
     }
 
     /**
@@ -125,10 +125,11 @@ public final class SurvivingReplica {
             partitions.salvage(group.group());
         }
         List<OffsetRange> dropped = new ArrayList<>(partitions.dropped(group.group()));
-        long last = survivor.getIsDamaged() ? lastWithRecords() : Long.MAX_VALUE;
-        offline(last, machine -> {
+        long reported = survivor.getLastIndex();
+        long last = survivor.getIsDamaged() ? lastWithRecords(reported) : Long.MAX_VALUE;
+        offline(last, reported, machine -> {
             // A follower can have acknowledged entries without knowing that they are committed.
-            new LogWithoutGroup(group, machine.lastApplied(), last).forEachAfter(0, machine::apply);
+            new LogWithoutGroup(group, machine.lastApplied(), last, reported).forEachAfter(0, machine::apply);
             long end = machine.log().nextOffset();
             // The replay can have trimmed these offsets, or moved them to the tier.
             long start = machine.log().startOffset();
@@ -137,7 +138,7 @@ public final class SurvivingReplica {
             if (last != Long.MAX_VALUE && end < survivor.getEndOffset()) {
                 dropped.add(new OffsetRange(end, survivor.getEndOffset()));
             }
-            long index = Math.max(machine.lastApplied().index(), survivor.getLastIndex()) + SKIPPED_ENTRIES;
+            long index = Math.max(machine.lastApplied().index(), reported) + SKIPPED_ENTRIES;
             machine.recover(
                     partition, dropped, new EntryId(partition.getRecovery().getTerm(), index));
         });
@@ -145,14 +146,15 @@ public final class SurvivingReplica {
     }
 
     /** The last entry that can be applied. If the frames after the checkpoint are damaged, only the Raft log has records. */
-    private long lastWithRecords() throws IOException {
+    private long lastWithRecords(long reported) throws IOException {
         try {
-            checkOpens();
+            offline(Long.MAX_VALUE, reported, machine -> {});
             return Long.MAX_VALUE;
         } catch (DamagedLogException e) {
             EntryId checkpoint = checkpointed();
-            offline(checkpoint.index(), machine -> {}); // cuts those frames off
-            return new LoggedAppends(new LogWithoutGroup(group, checkpoint, Long.MAX_VALUE), checkpoint.index())
+            offline(checkpoint.index(), reported, machine -> {}); // cuts those frames off
+            return new LoggedAppends(
+                            new LogWithoutGroup(group, checkpoint, Long.MAX_VALUE, reported), checkpoint.index())
                     .expected().required().stream()
                             .mapToLong(frame -> frame.index() - 1)
                             .min()
@@ -165,11 +167,11 @@ public final class SurvivingReplica {
     }
 
     /** Opens the state machine without its group, for the entries up to this index. */
-    private void offline(long last, Work work) throws IOException {
+    private void offline(long last, long reported, Work work) throws IOException {
         replica.opening();
         PartitionMachine machine = partitions.machine(replica, new LogEnds());
         try {
-            machine.open(new LogWithoutGroup(group, checkpointed(), last));
+            machine.open(new LogWithoutGroup(group, checkpointed(), last, reported));
             work.with(machine);
         } catch (IOException | RuntimeException e) {
             replica.failed(e.toString());
@@ -180,14 +182,21 @@ public final class SurvivingReplica {
         }
     }
 
-    private record LogWithoutGroup(ReplicatedGroup group, EntryId checkpoint, long last) implements EntryLog {
+    /** @param reported the index up to which the recovery counts on this log. Only damage after it may end the log */
+    private record LogWithoutGroup(ReplicatedGroup group, EntryId checkpoint, long last, long reported)
+            implements EntryLog {
         @Override
         public void forEachAfter(long checkpointIndex, Visitor visitor) throws IOException {
-            IntactEntries.visit(group, checkpoint, (id, command) -> {
+            IntactEntries read = IntactEntries.visit(group, checkpoint, (id, command) -> {
                 if (id.index() <= last) {
                     visitor.visit(id, command);
                 }
             });
+            if (read.damage() != null && read.last().index() < reported) {
+                throw new IOException(
+                        "run holdfast cluster recover again if this lasts: the Raft log was damaged after the"
+                                + " recovery had chosen it: " + read.damage());
+            }
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.holdfast.node.replica;
 
 import static io.holdfast.internal.v1.PartitionEngine.PARTITION_ENGINE_RATIS;
 import static io.holdfast.internal.v1.PartitionEngine.PARTITION_ENGINE_SHARED;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,10 +32,12 @@ import io.holdfast.storage.log.LogSlice;
 import io.holdfast.storage.state.StateTables;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,6 +109,27 @@ class ReplicaRecoveriesTest {
         continueAlone();
 
         assertOffsetsAfterAnAppend(0L, 1L, SKIP + 2, SKIP + 3);
+    }
+
+    @Test
+    void shouldNotContinueWithoutAnEntryThatWasDamagedAfterItsReport() throws Exception {
+        start(PARTITION_ENGINE_SHARED);
+        append("marked".getBytes(ISO_8859_1));
+        long recovery = begin(PartitionToRecover.newBuilder());
+        node.identity.storeReplica(
+                group,
+                node.identity.replica(group).toBuilder()
+                        .setSealedForRecovery(recovery)
+                        .build());
+        restart();
+        sealAndReport();
+
+        replaceInJournal("marked", "MARKED");
+        assertThatThrownBy(this::continueAlone).hasMessageContaining("damaged after the recovery had chosen it");
+
+        replaceInJournal("MARKED", "marked");
+        continueAlone();
+        assertOffsetsAfterAnAppend(0L, 1L, 2L, SKIP + 3);
     }
 
     @ParameterizedTest
@@ -296,11 +320,24 @@ class ReplicaRecoveriesTest {
         node.state.publish(metadata.image());
     }
 
+    private void replaceInJournal(String text, String replacement) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file :
+                    files.filter(one -> one.toString().endsWith(".journal")).toList()) {
+                Files.writeString(file, Files.readString(file, ISO_8859_1).replace(text, replacement), ISO_8859_1);
+            }
+        }
+    }
+
     private void append(int bytes) throws InterruptedException {
+        append(new byte[bytes]);
+    }
+
+    private void append(byte[] value) throws InterruptedException {
         node.lead(group);
         replica().leads();
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
-        batch.add(new LogRecord(0, null, new byte[bytes]));
+        batch.add(new LogRecord(0, null, value));
         replica()
                 .writes()
                 .append(new BatchAppend(batch.build(), null, BatchAppend.Terms.NONE))
