@@ -61,10 +61,13 @@ class ConsumeRewindIT extends HealthyCluster {
         long committed;
 
         Member(String name) {
+            this(name, ConsumeOpen.newBuilder());
+        }
+
+        Member(String name, ConsumeOpen.Builder open) {
             requests = RecordServiceGrpc.newStub(cluster.channel(1)).consume(this);
             requests.onNext(ConsumeRequest.newBuilder()
-                    .setOpen(ConsumeOpen.newBuilder()
-                            .setGroup(name)
+                    .setOpen(open.setGroup(name)
                             .addTopics(name)
                             .setAssignments(true)
                             .setWindowRecords(1_000)
@@ -206,6 +209,18 @@ class ConsumeRewindIT extends HealthyCluster {
                 .as("seed %s", Seeds.first())
                 .hasSize(3)
                 .containsOnly(LongStream.range(0, EACH).boxed().toList());
+    }
+
+    @Test
+    void shouldRemoveAMemberThatDoesNotAnswerItsAssignment() {
+        fill("unanswered", 1);
+
+        assertThatThrownBy(() -> new Member(
+                                "unanswered", ConsumeOpen.newBuilder().setProcessingTimeout(Durations.fromSeconds(1)))
+                        .await(() -> false))
+                .hasMessageContaining("has not answered its assignment for 1 s");
+
+        assertThat(new Member("unanswered").take().getOffset()).isZero();
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +70,11 @@ final class AnnouncedPartitions {
 
     boolean isReadyFor(TopicPartition partition) {
         return !isWanted || (handled.contains(partition) && announced.contains(partition));
+    }
+
+    /** The member's partitions whose records wait for an answer of the client. */
+    Stream<TopicPartition> withheld() {
+        return assigned.stream().filter(partition -> !isReadyFor(partition));
     }
 
     /** Whether the partition is gone, and the client has not confirmed that yet. */

@@ -52,6 +52,9 @@ final class StreamMember {
     /** How many records of the stream are committed. */
     private long committed;
 
+    /** When the client last had no assignment to answer, or was busy with records. */
+    private long answeredNanos;
+
     private boolean hasJoined;
     private boolean isCommitting;
     private boolean isRewinding;
@@ -69,6 +72,7 @@ final class StreamMember {
         this.announced = new AnnouncedPartitions(open.getAssignments());
         this.mayBlock = open.getMayBlock();
         this.isPaused = paused(open.getPaused());
+        this.answeredNanos = call.shared.timer().nanoTime();
         // A slow client that returns no records holds up to two of them.
         this.session =
                 new MemberSession(call, open, processingTimeout.multipliedBy(2), partitions.keySet(), this::assign);
@@ -166,6 +170,7 @@ final class StreamMember {
         window.rewind(rewind.getKept(), rewind.getKeptDeletions());
         delivered.forEach(MemberPartition::rewound);
         announced.handled(rewind.getAssignments());
+        answeredNanos = call.shared.timer().nanoTime();
         isPaused = paused(rewind.getPaused());
         isRewinding = true;
         call.after(seek(rewind.getSeeksList()), answer -> {
@@ -271,7 +276,22 @@ final class StreamMember {
                             + processingTimeout.toSeconds() + " s",
                     RetryRule.PAUSE);
         }
+        checkAnswered();
         commit();
+    }
+
+    /** A client that does not answer an assignment gets no records of its new partitions, so its window cannot stall. */
+    private void checkAnswered() {
+        long now = call.shared.timer().nanoTime();
+        if (!window.isEmpty() || announced.withheld().allMatch(isPaused)) {
+            answeredNanos = now;
+        } else if (now - answeredNanos > processingTimeout.toNanos()) {
+            throw Refusal.later(
+                    ErrorReason.ERROR_REASON_MEMBER_FENCED,
+                    "answer sooner, or raise the processing timeout: the member has not answered its assignment for "
+                            + processingTimeout.toSeconds() + " s",
+                    RetryRule.PAUSE);
+        }
     }
 
     private void setBlocking(boolean value) {
