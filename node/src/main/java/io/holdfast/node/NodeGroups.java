@@ -271,6 +271,7 @@ final class NodeGroups {
                         WallClock::millis,
                         base.registry.histogram("holdfast.schedule.lateness.millis")::update),
                 objects,
-                topicId -> state.image().topicIncludingDeleted(topicId));
+                topicId -> state.image().topicIncludingDeleted(topicId),
+                level -> state.image().supports(level));
     }
 }

@@ -3,6 +3,7 @@ package io.holdfast.consensus.engine;
 import io.holdfast.consensus.engine.member.Entry;
 import io.holdfast.consensus.engine.member.MemberLog;
 import io.holdfast.consensus.engine.member.Members;
+import io.holdfast.consensus.raft.DiskRoom;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.PayloadStore;
@@ -15,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +33,8 @@ final class StoredLog implements MemberLog {
     /** The last entry whose payload is known to be trimmed or compacted. */
     private long goneTo;
 
-    private boolean waitsForRoom;
+    /** The first entry with records that was refused for lack of room, until an append passes again. */
+    private OptionalLong refusedRecords = OptionalLong.empty();
 
     StoredLog(GroupLog log, GroupMachine machine, LargeEntries large, HeldEntries.Loop loop) {
         this.log = log;
@@ -161,12 +164,21 @@ final class StoredLog implements MemberLog {
         return later;
     }
 
-    /** After a refusal, no append passes until records do. An answer to a probe would make the leader send all missing entries again. */
+    /** After a refusal of records, no append passes until these would. An answer to a probe would make the leader send all missing entries again. */
     @Override
-    public boolean hasRoomFor(List<Entry> entries) {
-        waitsForRoom = !machine.takesEntries(
-                () -> waitsForRoom || entries.stream().map(Entry::command).anyMatch(machine::hasRecords));
-        return !waitsForRoom;
+    public boolean hasRoomFor(List<Entry> entries, long leaderCommit) {
+        boolean hasRoom = machine.takesEntries(() -> DiskRoom.Entries.of(firstWithRecords(entries), leaderCommit));
+        refusedRecords = hasRoom ? OptionalLong.empty() : firstWithRecords(entries);
+        return hasRoom;
+    }
+
+    private OptionalLong firstWithRecords(List<Entry> entries) {
+        return refusedRecords.isPresent()
+                ? refusedRecords
+                : entries.stream()
+                        .filter(entry -> machine.hasRecords(entry.command()))
+                        .mapToLong(Entry::index)
+                        .findFirst();
     }
 
     @Override

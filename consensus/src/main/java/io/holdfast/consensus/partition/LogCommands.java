@@ -1,6 +1,7 @@
 package io.holdfast.consensus.partition;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.proposal.RestoredBatches;
 import io.holdfast.internal.v1.MirrorCopy;
 import io.holdfast.internal.v1.MirrorDiscard;
@@ -14,7 +15,9 @@ import io.holdfast.internal.v1.TrimCommand;
 import io.holdfast.v1.ErrorReason;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -24,32 +27,34 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogCommands {
     private final PartitionReplica replica;
+    private final IntPredicate supports;
 
-    LogCommands(PartitionReplica replica) {
+    /** @param supports whether the cluster has a feature level. Commands lack the fields of higher levels */
+    LogCommands(PartitionReplica replica, IntPredicate supports) {
         this.replica = replica;
+        this.supports = supports;
     }
 
-    /** Deletes the records before this offset. See {@link #trim(TrimCommand, boolean)}. */
-    public CompletableFuture<Long> trim(long beforeOffset, boolean namesGap) {
-        return trim(TrimCommand.newBuilder().setBeforeOffset(beforeOffset).build(), namesGap);
+    /** Deletes the records before this offset. See {@link #trim(TrimCommand)}. */
+    public CompletableFuture<Long> trim(long beforeOffset) {
+        return trim(TrimCommand.newBuilder().setBeforeOffset(beforeOffset).build());
     }
 
-    /**
-     * Deletes records, except for those that the command spares when it is applied. Completes with the log's new start offset.
-     *
-     * @param namesGap whether the cluster has feature level 5, which a {@link TrimmedGap} needs
-     */
-    public CompletableFuture<Long> trim(TrimCommand trim, boolean namesGap) {
+    /** Deletes records, except for those that the command spares when it is applied. Completes with the log's new start offset. */
+    public CompletableFuture<Long> trim(TrimCommand trim) {
         try {
             checkTrim(trim.getBeforeOffset());
         } catch (Refusal outOfRange) {
             return CompletableFuture.failedFuture(outOfRange);
         }
         TrimCommand.Builder command = trim.toBuilder();
-        if (namesGap) {
-            replica.log().gapBefore(trim.getBeforeOffset()).ifPresent(command::setGapFrom);
-        }
+        gapBefore(trim.getBeforeOffset()).ifPresent(command::setGapFrom);
         return propose(entry -> entry.setTrim(command)).thenApply(PartitionReply::getLogStartOffset);
+    }
+
+    /** Where the {@link TrimmedGap} begins if the log starts at this offset. */
+    private OptionalLong gapBefore(long start) {
+        return supports.test(FeatureLevel.FIFTH) ? replica.log().gapBefore(start) : OptionalLong.empty();
     }
 
     /** @throws Refusal unless readers can reach this offset */
@@ -81,19 +86,15 @@ public final class LogCommands {
     }
 
     /**
-     * Appends batches from a backup, either all of them or none. The log must end at {@code firstOffset} or be empty.
+     * Appends batches from a backup: from feature level 5 on, either all of them or none. The log must end at {@code firstOffset} or be empty.
      *
      * @param skipFrom if the log ends at this offset, it skips to {@code firstOffset}; null if no gap is allowed
      * @param appendMs when the batches were first appended
-     * @param stopsAtRefusal whether the cluster has feature level 5, which "all or none" needs
      * @return the new end offset of the log
      */
     public CompletableFuture<Long> restore(
-            @Nullable Long skipFrom,
-            long firstOffset,
-            long appendMs,
-            List<RestoredBatches.Placed> batches,
-            boolean stopsAtRefusal) {
+            @Nullable Long skipFrom, long firstOffset, long appendMs, List<RestoredBatches.Placed> batches) {
+        boolean stopsAtRefusal = supports.test(FeatureLevel.FIFTH);
         return replica.activate()
                 .thenCompose(ok -> replica.writes()
                         .propose(RestoredBatches.entry(
@@ -115,9 +116,12 @@ public final class LogCommands {
      * @param liveFromMs live subscribers get the batches that were appended from this time on
      */
     public CompletableFuture<Long> copy(MirrorCopy copy, List<RestoredBatches.Placed> batches, long liveFromMs) {
+        MirrorCopy.Builder command = copy.toBuilder();
+        gapBefore(copy.getStartOffset()).ifPresent(command::setGapFrom);
         return replica.activate()
                 .thenCompose(ok -> replica.writes()
-                        .propose(RestoredBatches.entry(replica.writes().encoder(), copy, batches, liveFromMs)))
+                        .propose(RestoredBatches.entry(
+                                replica.writes().encoder(), command.build(), batches, liveFromMs)))
                 .thenApply(PartitionReply::getHighWatermark);
     }
 

@@ -47,6 +47,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -202,8 +203,8 @@ final class PartitionMachine extends GroupMachine {
     }
 
     @Override
-    public boolean takesEntries(BooleanSupplier haveRecords) {
-        return room.takesEntries(groupId(), haveRecords);
+    public boolean takesEntries(Supplier<DiskRoom.Entries> entries) {
+        return room.takesEntries(groupId(), entries);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.holdfast.consensus.consumer.ReplicaConsumerGroups;
 import io.holdfast.consensus.dedup.ReplicaMessageIds;
 import io.holdfast.consensus.proposal.EntryBatcher;
 import io.holdfast.consensus.queue.ReplicaQueues;
+import io.holdfast.consensus.raft.DiskRoom;
 import io.holdfast.consensus.raft.EntryId;
 import io.holdfast.consensus.raft.GroupFailure;
 import io.holdfast.consensus.raft.MovableGroup;
@@ -54,7 +55,7 @@ public final class PartitionReplica implements Replica {
     private final Activator activator;
     private final LogEnds ends = new LogEnds();
     private final ReplicaLog log;
-    private final LogCommands commands = new LogCommands(this);
+    private final LogCommands commands;
     private final NewRecords newRecords = new NewRecords(this);
     private final ReplicaWrites writes;
     private final ReadBarriers barriers;
@@ -91,6 +92,7 @@ public final class PartitionReplica implements Replica {
             PartitionComponents components,
             Consumer<String> onDamage) {
         this.log = new ReplicaLog(this, onDamage);
+        this.commands = new LogCommands(this, components.supports());
         this.group = group;
         this.lifecycle = new ReplicaLifecycle(group, hibernatedLog, isHibernated);
         this.addressOf = addressOf;
@@ -151,7 +153,10 @@ public final class PartitionReplica implements Replica {
     /** Whether this replica follows a leader, but takes no records for lack of room. Readers should use the leader. */
     public boolean lacksRoom() {
         PartitionMachine machine = openMachine();
-        return machine != null && !machine.takesEntries(() -> true) && !group().isLeader() && group().leaderNode() != 0;
+        return machine != null
+                && !machine.takesEntries(() -> DiskRoom.Entries.WITH_COMMITTED_RECORDS)
+                && !group().isLeader()
+                && group().leaderNode() != 0;
     }
 
     /** The last entry that the replica has applied; null if it is closed, or if its checkpoint includes that entry. */

@@ -259,7 +259,7 @@ public final class ReplicaLog implements ReadableLog {
     }
 
     /** Where the {@link TrimmedGap} of a trim before this offset would begin. Empty if it would have none, or if the log cannot tell. */
-    public OptionalLong gapBefore(long offset) {
+    OptionalLong gapBefore(long offset) {
         if (offset <= firstOffset() || offset > nextOffset()) {
             return OptionalLong.empty();
         }

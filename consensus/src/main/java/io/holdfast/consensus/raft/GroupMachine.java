@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -143,7 +143,7 @@ public abstract class GroupMachine {
     }
 
     /** Whether the disk has room for entries of the leader; see {@link DiskRoom#takesEntries}. Does not block. */
-    public boolean takesEntries(BooleanSupplier haveRecords) {
+    public boolean takesEntries(Supplier<DiskRoom.Entries> entries) {
         return true;
     }
 

@@ -149,7 +149,7 @@ class TierReportsTest {
     @Test
     void shouldFinishAnUploadThatRetentionHasEntered() throws IOException {
         uploadThrough(storeThat(put -> {
-            tier.replica.commands().trim(3, true).join();
+            tier.replica.commands().trim(3).join();
             put.run();
         }));
 
@@ -170,7 +170,7 @@ class TierReportsTest {
         assertThat(tier.log.offsetKeeping(15_000)).isEqualTo(10);
         assertThat(tier.replica
                         .commands()
-                        .trim(tier.log.lowerBoundAt(tier.appendMs.get(24L)), true)
+                        .trim(tier.log.lowerBoundAt(tier.appendMs.get(24L)))
                         .join())
                 .isEqualTo(24);
         assertThat(tier.replica.tier().status().getGarbageObjects()).isEqualTo(2);
@@ -222,10 +222,10 @@ class TierReportsTest {
         tier.offload(4 << 20);
         tier.replica
                 .commands()
-                .restore(11L, 1000, tier.clockMs.get(), List.of(), true)
+                .restore(11L, 1000, tier.clockMs.get(), List.of())
                 .join();
         tier.append(2, 1000);
-        tier.replica.commands().trim(0, true).join();
+        tier.replica.commands().trim(0).join();
 
         assertThat(tier.log.lowerBoundAt(0)).isZero();
         assertThat(downloaded(() -> tier.log.offsetAt(tier.appendMs.get(4L)))).isEqualTo(4);
@@ -246,7 +246,7 @@ class TierReportsTest {
     private void offloadAGapAtTheEndOfAnObject() throws IOException {
         tier.replica
                 .commands()
-                .restore(10L, 1000, tier.clockMs.get(), List.of(), true)
+                .restore(10L, 1000, tier.clockMs.get(), List.of())
                 .join();
         tier.offload(ALL);
         tier.append(2, 1000);
@@ -258,7 +258,7 @@ class TierReportsTest {
     void shouldContinueAReaderAfterTheTrimOfAnObjectThatEndsInAGap() throws IOException {
         offloadAGapAtTheEndOfAnObject();
 
-        tier.replica.commands().trim(1000, true).join();
+        tier.replica.commands().trim(1000).join();
 
         assertThat(downloaded(() -> tier.log.read(10, 1002, ALL).nextOffset())).isEqualTo(1002);
         assertThatThrownBy(() -> tier.log.read(9, 1002, ALL)).hasMessageContaining("offset 9 is not in the log");

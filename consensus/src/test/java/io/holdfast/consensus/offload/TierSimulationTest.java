@@ -111,7 +111,7 @@ class TierSimulationTest {
     private void trim() {
         long end = random.nextInt(4) == 0 ? tier.replica.highWatermark() : tier.log.localStart();
         first = random.nextLong(first, end + 1);
-        assertThat(tier.replica.commands().trim(first, true).join()).isEqualTo(first);
+        assertThat(tier.replica.commands().trim(first).join()).isEqualTo(first);
     }
 
     private void sweep() throws IOException {

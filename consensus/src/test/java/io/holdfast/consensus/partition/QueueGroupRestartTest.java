@@ -91,15 +91,13 @@ class QueueGroupRestartTest {
                     QueueOperation.newBuilder().setSeek(QueueSeek.newBuilder().setOffset(1)));
 
             assertThat(replica.commands()
-                            .trim(
-                                    TrimCommand.newBuilder()
-                                            .setBeforeOffset(3)
-                                            .addAllQueueGroupIds(List.of(GROUP, 6L))
-                                            .build(),
-                                    true)
+                            .trim(TrimCommand.newBuilder()
+                                    .setBeforeOffset(3)
+                                    .addAllQueueGroupIds(List.of(GROUP, 6L))
+                                    .build())
                             .join())
                     .isEqualTo(1);
-            assertThat(replica.commands().trim(3, true).join())
+            assertThat(replica.commands().trim(3).join())
                     .as("if an operator says so")
                     .isEqualTo(3);
         }
@@ -166,11 +164,11 @@ class QueueGroupRestartTest {
 
             TrimCommand.Builder trim = TrimCommand.newBuilder().setBeforeOffset(6);
             assertThat(replica.commands()
-                            .trim(trim.setSparesSnapshotsFrom(0).build(), true)
+                            .trim(trim.setSparesSnapshotsFrom(0).build())
                             .join())
                     .isEqualTo(1);
             assertThat(replica.commands()
-                            .trim(trim.setSparesSnapshotsFrom(4).build(), true)
+                            .trim(trim.setSparesSnapshotsFrom(4).build())
                             .join())
                     .as("if the size limit says so")
                     .isEqualTo(4);

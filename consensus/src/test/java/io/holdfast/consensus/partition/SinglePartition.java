@@ -135,7 +135,8 @@ public final class SinglePartition implements Closeable {
                                 MemoryBudget.ofThisHeap().state()),
                         new ScheduleResources(timer, System::currentTimeMillis, late -> {}),
                         new ObjectCache(tier, MemoryShare.of(4 << 20), timer),
-                        topicId -> null),
+                        topicId -> null,
+                        level -> true),
                 new PartitionSettings(1 << 20, 1 << 20, 1 << 20, MemoryShare.of(1 << 20)));
     }
 

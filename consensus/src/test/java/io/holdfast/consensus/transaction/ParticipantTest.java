@@ -65,7 +65,7 @@ class ParticipantTest {
 
         assertThat(List.of(committed.get(), uncommitted.get())).containsExactly(0, 1);
         assertThat(replica.idleNanos()).as("it must not hibernate").isZero();
-        assertRefused(replica.commands().trim(1, true), ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE);
+        assertRefused(replica.commands().trim(1), ErrorReason.ERROR_REASON_OFFSET_OUT_OF_RANGE);
         evict(1);
         assertThat(append(stamp(1, 1), 0).join().duplicate()).isTrue();
 
@@ -137,7 +137,7 @@ class ParticipantTest {
         replica.log().verify(true);
         append(null, 0).join();
         assertThat(offsets()).containsExactly((long) transactions);
-        assertThat(replica.commands().trim(transactions, true).join()).isEqualTo(transactions);
+        assertThat(replica.commands().trim(transactions).join()).isEqualTo(transactions);
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.holdfast.node.log;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicUse;
@@ -176,9 +175,7 @@ public final class AppendValidator {
     /** Restores batches that {@link #acceptStored} has validated to a partition that this node leads. Completes with the new end offset. */
     CompletableFuture<Long> restore(
             GroupId group, @Nullable Long skipFrom, long firstOffset, long appendMs, List<Placed> batches) {
-        return leader(group, TopicUse.APPEND)
-                .commands()
-                .restore(skipFrom, firstOffset, appendMs, batches, state.image().supports(FeatureLevel.FIFTH));
+        return leader(group, TopicUse.APPEND).commands().restore(skipFrom, firstOffset, appendMs, batches);
     }
 
     /** @throws Refusal if clients may not delete ranges of the topic's records */

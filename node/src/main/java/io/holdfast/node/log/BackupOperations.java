@@ -3,7 +3,6 @@ package io.holdfast.node.log;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.proposal.BatchAppend;
@@ -119,18 +118,16 @@ public final class BackupOperations {
         if (request.hasKeptOffset() && isOnlyReport(request)) { // a hibernated partition stays closed
             return replica.quietBarrier().thenApply(ok -> replica.log().nextOffset());
         }
-        MirrorCopy.Builder copy = MirrorCopy.newBuilder()
+        MirrorCopy copy = MirrorCopy.newBuilder()
                 .setEpoch(request.getEpoch())
                 .setFromOffset(request.getBatches().getFirstOffset())
                 .setNextOffset(request.getNextOffset())
-                .setStartOffset(holders.deletableUntil(replica, Cause.SOURCE, request.getStartOffset()));
-        if (node.state().image().supports(FeatureLevel.FIFTH)) {
-            replica.log().gapBefore(copy.getStartOffset()).ifPresent(copy::setGapFrom);
-        }
+                .setStartOffset(holders.deletableUntil(replica, Cause.SOURCE, request.getStartOffset()))
+                .build();
         long liveFromMs = Mirrors.isRestoring(node.state().image().topic(group.topicId()))
                 ? Long.MAX_VALUE
                 : replica.nowMs() - LIVE_AGE_MS_MAX;
-        return limited(() -> counted(group, batches, replica.commands().copy(copy.build(), batches, liveFromMs)));
+        return limited(() -> counted(group, batches, replica.commands().copy(copy, batches, liveFromMs)));
     }
 
     private static boolean isOnlyReport(CopyBatchesRequest request) {

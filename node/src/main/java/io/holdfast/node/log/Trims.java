@@ -1,7 +1,6 @@
 package io.holdfast.node.log;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.deletion.Cause;
@@ -37,6 +36,6 @@ public final class Trims {
                             + hold.holder().text(),
                     PAUSE);
         });
-        return replica.commands().trim(beforeOffset, node.state().image().supports(FeatureLevel.FIFTH));
+        return replica.commands().trim(beforeOffset);
     }
 }

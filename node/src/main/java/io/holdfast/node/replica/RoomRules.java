@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +38,7 @@ public final class RoomRules implements DiskRoom {
         this.nanoClock = nanoClock;
     }
 
-    /** With less free space, a node writes no records at all. */
+    /** With less free space, a node writes only those records that a trim would have to wait for. */
     public static long recordsFloor(long freeBytesMin) {
         return Math.min(freeBytesMin, MARGIN_BYTES_MAX) / 4;
     }
@@ -91,15 +91,19 @@ public final class RoomRules implements DiskRoom {
      * trim could be committed behind them.
      */
     @Override
-    public boolean takesEntries(GroupId group, BooleanSupplier haveRecords) {
+    public boolean takesEntries(GroupId group, Supplier<Entries> entries) {
         NodeDisk own = ownIfNearlyFull();
         if (own == null) {
             return true;
         }
-        if (!haveRecords.getAsBoolean()) {
-            return own.freeBytes() >= entriesFloor(own.freeBytesMin());
-        }
-        return own.freeBytes() >= recordsFloor(own.freeBytesMin()) && !hasMajorityWithRoom(group, members(group));
+        Entries sent = entries.get();
+        long floor = switch (sent) {
+            case WITHOUT_RECORDS -> entriesFloor(own.freeBytesMin());
+            case WITH_UNCOMMITTED_RECORDS -> 2 * entriesFloor(own.freeBytesMin());
+            case WITH_COMMITTED_RECORDS -> recordsFloor(own.freeBytesMin());
+        };
+        return own.freeBytes() >= floor
+                && (sent == Entries.WITHOUT_RECORDS || !hasMajorityWithRoom(group, members(group)));
     }
 
     private @Nullable NodeDisk ownIfNearlyFull() {

@@ -240,12 +240,9 @@ public final class Retention implements AutoCloseable {
                     return trim == null
                             ? CompletableFuture.completedFuture(0L)
                             : replica.commands()
-                                    .trim(
-                                            trim.toBuilder()
-                                                    .setBeforeOffset(
-                                                            Math.min(trim.getBeforeOffset(), candidate.limit()))
-                                                    .build(),
-                                            state.image().supports(FeatureLevel.FIFTH));
+                                    .trim(trim.toBuilder()
+                                            .setBeforeOffset(Math.min(trim.getBeforeOffset(), candidate.limit()))
+                                            .build());
                 })
                 .exceptionally(failure -> {
                     LOG.debug("could not trim {} yet: {}", replica.group().group(), failure.getMessage());

@@ -1,5 +1,8 @@
 package io.holdfast.node.replica;
 
+import static io.holdfast.consensus.raft.DiskRoom.Entries.WITHOUT_RECORDS;
+import static io.holdfast.consensus.raft.DiskRoom.Entries.WITH_COMMITTED_RECORDS;
+import static io.holdfast.consensus.raft.DiskRoom.Entries.WITH_UNCOMMITTED_RECORDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -49,11 +52,11 @@ class RoomRulesTest {
     @Test
     void shouldLetAFullFollowerTakeRecordsOnlyIfTheGroupNeedsIt() {
         free(1, 319);
-        assertThat(rules.takesEntries(group, () -> true)).isFalse();
-        assertThat(rules.takesEntries(group, () -> false)).isTrue();
+        assertThat(rules.takesEntries(group, () -> WITH_COMMITTED_RECORDS)).isFalse();
+        assertThat(rules.takesEntries(group, () -> WITHOUT_RECORDS)).isTrue();
 
         free(2, 319);
-        assertThat(rules.takesEntries(group, () -> true)).isTrue();
+        assertThat(rules.takesEntries(group, () -> WITH_COMMITTED_RECORDS)).isTrue();
     }
 
     @Test
@@ -61,20 +64,32 @@ class RoomRulesTest {
         free(1, 319);
         state.damaged().reported(2, Set.of(group), Set.of(group));
 
-        assertThat(rules.takesEntries(group, () -> true)).isTrue();
+        assertThat(rules.takesEntries(group, () -> WITH_COMMITTED_RECORDS)).isTrue();
         assertThatThrownBy(() -> rules.checkRecords(group)).hasMessageContaining("free space on node 1");
+    }
+
+    @Test
+    void shouldTakeTheRecordsThatATrimWouldWaitForWhileItHasRoomForTheTrim() {
+        free(1, 20);
+        assertThat(rules.takesEntries(group, () -> WITH_UNCOMMITTED_RECORDS)).isFalse();
+
+        free(2, 20);
+        assertThat(rules.takesEntries(group, () -> WITH_UNCOMMITTED_RECORDS)).isTrue();
+
+        free(1, 19);
+        assertThat(rules.takesEntries(group, () -> WITH_UNCOMMITTED_RECORDS)).isFalse();
     }
 
     @Test
     void shouldKeepTheLastBytes() {
         free(2, 319);
         free(1, 79);
-        assertThat(rules.takesEntries(group, () -> true)).isFalse();
-        assertThat(rules.takesEntries(group, () -> false)).isTrue();
+        assertThat(rules.takesEntries(group, () -> WITH_COMMITTED_RECORDS)).isFalse();
+        assertThat(rules.takesEntries(group, () -> WITHOUT_RECORDS)).isTrue();
         assertThatCode(rules::checkCommands).doesNotThrowAnyException();
 
         free(1, 9);
-        assertThat(rules.takesEntries(group, () -> false)).isFalse();
+        assertThat(rules.takesEntries(group, () -> WITHOUT_RECORDS)).isFalse();
         assertThatThrownBy(rules::checkCommands).hasMessageContaining("free space on node 1");
     }
 

@@ -458,7 +458,7 @@ public final class Member {
     }
 
     private void append(String from, Message.Append message) {
-        if (store.isFull(log.commit()) || !store.hasRoomFor(message.entries())) {
+        if (store.isFull(log.commit()) || !store.hasRoomFor(message.entries(), message.commit())) {
             return; // as if the message was lost: the leader asks again
         }
         long hint = log.accept(message);

@@ -32,7 +32,7 @@ public interface MemberLog {
     SortedMap<Long, Members> membersAfter(long index);
 
     /** Whether the disk has room for an append of a leader with these entries. */
-    default boolean hasRoomFor(List<Entry> entries) {
+    default boolean hasRoomFor(List<Entry> entries, long leaderCommit) {
         return true;
     }
 

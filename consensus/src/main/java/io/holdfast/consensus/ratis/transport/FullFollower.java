@@ -1,10 +1,12 @@
 package io.holdfast.consensus.ratis.transport;
 
+import io.holdfast.consensus.raft.DiskRoom;
 import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.ratis.RaftBytes;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
  * A follower whose disk has no room refuses entries, and still answers heartbeats. Its leader then offers it one request per second, until it
@@ -23,13 +25,19 @@ final class FullFollower {
 
     /** For the follower. Fails if it must refuse the request. */
     static void check(GroupMachine machine, AppendEntriesRequestProto request) throws IOException {
-        if (request.getEntriesCount() > 0
-                && !machine.takesEntries(() -> request.getEntriesList().stream()
-                        .map(entry ->
-                                RaftBytes.buffer(entry.getStateMachineLogEntry().getLogData()))
-                        .anyMatch(machine::hasRecords))) {
+        if (request.getEntriesCount() > 0 && !machine.takesEntries(() -> entries(machine, request))) {
             throw new IOException(REFUSAL);
         }
+    }
+
+    private static DiskRoom.Entries entries(GroupMachine machine, AppendEntriesRequestProto request) {
+        return DiskRoom.Entries.of(
+                request.getEntriesList().stream()
+                        .filter(entry -> machine.hasRecords(
+                                RaftBytes.buffer(entry.getStateMachineLogEntry().getLogData())))
+                        .mapToLong(LogEntryProto::getIndex)
+                        .findFirst(),
+                request.getLeaderCommit());
     }
 
     void failed(Throwable failure, long matchIndex) {
