@@ -85,7 +85,8 @@ class DurableDestinationsIT {
                         RunningCluster.MQTT,
                         RunningCluster.NATS,
                         RunningCluster.AMQP,
-                        "temporary.queue-memory=512KiB"));
+                        "temporary.queue-memory=512KiB",
+                        "temporary.node-memory=4MiB"));
         client = cluster.connect();
     }
 
@@ -819,6 +820,31 @@ class DurableDestinationsIT {
         }
 
         assertThat(next(queue)).isEqualTo("wide.a=2");
+    }
+
+    @Test
+    void shouldGoOnAfterAPersistentRecordThatExceedsTheMemoryOfItsSubscribersNode() throws Exception {
+        client.topics()
+                .create(
+                        "huge",
+                        TopicConfig.builder()
+                                .subjects(List.of("huge.>"))
+                                .maxMessageBytes(6 << 20)
+                                .build());
+        String queue = channel.queueDeclare("", false, true, true, Map.of("holdfast-rules", "activemq-subscription"))
+                .getQueue();
+        channel.queueBind(queue, SUBJECTS, "huge.#");
+        List<RecordHeader> persistent = List.of(new RecordHeader("amqp-delivery-mode", "2".getBytes(UTF_8)));
+
+        try (Producer producer = client.newProducer()) {
+            producer.send(new ProducerRecord("huge", null, null, new byte[5 << 20], persistent, 0)
+                            .withSubject("huge.a"))
+                    .join();
+            producer.send(record("huge", "huge.a", 2)).join();
+        }
+
+        awaitRelayed("huge");
+        assertThat(next(queue)).isEqualTo("huge.a=2");
     }
 
     @Test

@@ -49,8 +49,8 @@ final class QueueContents {
      *
      * @param isKept see {@link QueuedMessage#isKept}
      * @param mayExceed whether the message may exceed the memory of one queue
-     * @throws Refusal OVERLOADED if no memory is left; RECORD_TOO_LARGE if the message would not fit even into an empty queue; TOPIC_FULL
-     *     instead of both for a kept message
+     * @throws Refusal RECORD_TOO_LARGE if the message would not fit even into an empty queue; OVERLOADED if no memory is left, or
+     *     TOPIC_FULL for a kept message
      */
     boolean add(BrokerMessage message, Duration delay, boolean isKept, boolean mayExceed, long now) {
         long expiry = expiry(message, now); // it can refuse the message, and so precedes all changes
@@ -59,7 +59,7 @@ final class QueueContents {
         while (!memory.take(entry, mayExceed)) {
             if (memory.neverFits(entry)) {
                 throw Refusal.of(
-                        isKept ? ErrorReason.ERROR_REASON_TOPIC_FULL : ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
+                        ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
                         "send a smaller message: this one exceeds the memory of the temporary queue");
             }
             QueuedMessage oldest = mayEvict && canMakeRoom(entry) ? ready.takeNext(evictable) : null;

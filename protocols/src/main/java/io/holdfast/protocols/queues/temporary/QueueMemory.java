@@ -123,8 +123,9 @@ final class QueueMemory {
             return queueBytes.get() + entry.bytes - limits.queueBytesMax();
         }
 
+        /** A kept message may exceed the limit of the queue when its subscriber is no longer stuck. */
         boolean neverFits(QueuedMessage entry) {
-            return entry.bytes > Math.min(limits.queueBytesMax(), limits.nodeBytesMax());
+            return entry.bytes > limits.nodeBytesMax() || (!entry.isKept && entry.bytes > limits.queueBytesMax());
         }
 
         private boolean fitsNode(QueuedMessage entry) {
