@@ -1,6 +1,6 @@
 package io.holdfast.protocols.queues.relay;
 
-import com.google.common.collect.Maps;
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
@@ -26,14 +26,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,11 @@ final class RelayPass {
     /** By {@link #queueOf}. */
     private final Map<Long, List<CompletableFuture<?>>> sent = new HashMap<>();
 
-    private final List<Runnable> releases = new ArrayList<>();
+    private final Set<Long> temporaryQueues = new HashSet<>();
+
+    /** What the pass has taken from {@link #memory}. */
+    private long takenBytes;
+
     private final Map<Long, Miss> misses = new ConcurrentHashMap<>();
     /** For {@link #image}. */
     private final Map<RelayTerms, SubjectRoutes> routesByTerms = new HashMap<>();
@@ -86,12 +90,7 @@ final class RelayPass {
     }
 
     /** @param answers by {@link #queueOf}. Each completes when its queue has answered for all its copies */
-    record Result(long nextOffset, Map<Long, CompletableFuture<Optional<Miss>>> answers) {
-        private CompletableFuture<Void> of(LongPredicate queues) {
-            return CompletableFuture.allOf(
-                    Maps.filterKeys(answers, queues::test).values().toArray(CompletableFuture[]::new));
-        }
-    }
+    record Result(long nextOffset, Map<Long, CompletableFuture<Optional<Miss>>> answers) {}
 
     RelayPass(
             BrokerContext parts,
@@ -118,12 +117,18 @@ final class RelayPass {
     }
 
     /**
-     * Blocks for the disk. Completes when the queues have answered, except for temporary ones that are late.
+     * Blocks for the disk. Completes when the queues have answered, except for temporary ones that are late. Fails if the records cannot
+     * be read, or the first cannot be sent.
      *
      * @param ranges of the records that are due; the first begins below {@code until}
-     * @throws Refusal if the records cannot be read, or the first cannot be sent
      */
     CompletableFuture<Result> run(List<RelayRange> ranges, long until) {
+        // A queue that is late has its copies in its own memory.
+        return FutureFailures.caught(() -> sendAll(ranges, until))
+                .whenComplete((result, failure) -> memory.release(takenBytes));
+    }
+
+    private CompletableFuture<Result> sendAll(List<RelayRange> ranges, long until) {
         TopicRow topic = image.topicIncludingDeleted(replica.group().group().topicId());
         long end = Math.min(until, ranges.get(ranges.size() - 1).until());
         Deque<RelayRange> ahead = new ArrayDeque<>(ranges);
@@ -148,12 +153,15 @@ final class RelayPass {
                 CompletableFuture.allOf(copies.toArray(CompletableFuture[]::new))
                         .thenApply(ok -> Optional.ofNullable(misses.get(queue)))));
         Result result = new Result(Math.min(read, firstLeftOut), answers);
-        CompletableFuture<Void> temporary = result.of(queue -> queue < 0)
-                .completeOnTimeout(null, TEMPORARY_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        return result.of(queue -> queue > 0).thenCombine(temporary, (one, other) -> {
-            releases.forEach(Runnable::run); // a late queue has its copies in its own memory
-            return result;
-        });
+        return CompletableFuture.allOf(answers.entrySet().stream()
+                        .map(answer -> temporaryQueues.contains(answer.getKey())
+                                ? answer.getValue()
+                                        .copy()
+                                        .completeOnTimeout(
+                                                Optional.empty(), TEMPORARY_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                                : answer.getValue())
+                        .toArray(CompletableFuture[]::new))
+                .thenApply(ok -> result);
     }
 
     private void relay(TopicRow topic, RelayTerms terms, LogRecord record, long offset) {
@@ -185,18 +193,19 @@ final class RelayPass {
                             ErrorReason.ERROR_REASON_OVERLOADED, "too many records are on their way to bound queues"));
             return;
         }
+        takenBytes += bytes;
         bytesLeft -= MessageSizes.bytes(record) * copies.size();
         recordsLeft--;
         CompletableFuture<PublishOutcome> all = CompletableFuture.completedFuture(PublishOutcome.GONE);
         for (MessageCopy copy : copies) {
             CompletableFuture<PublishOutcome> one = send(copy, offset);
             sent.computeIfAbsent(queueOf(copy), first -> new ArrayList<>()).add(one);
+            if (copy instanceof MessageCopy.Temporary) {
+                temporaryQueues.add(queueOf(copy));
+            }
             all = all.thenCombine(one, PublishOutcome::and);
         }
-        AtomicLong taken = new AtomicLong(bytes);
-        Runnable release = () -> memory.release(taken.getAndSet(0));
-        releases.add(release);
-        all.whenComplete((outcome, failure) -> release.run()).thenAccept(parts.metrics()::fromSubject);
+        all.thenAccept(parts.metrics()::fromSubject);
     }
 
     private void stopAt(long offset, Refusal why) {
@@ -238,7 +247,6 @@ final class RelayPass {
 
     /** Whether a copy that a temporary queue has not stored is not repeated. */
     private static boolean isFinal(MessageCopy copy, PublishOutcome outcome) {
-
         return copy instanceof MessageCopy.Temporary temporary && temporary.isLastAnswer(outcome);
     }
 
