@@ -1,5 +1,7 @@
 package io.holdfast.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.cli.local.LocalNode;
 import io.holdfast.client.Engine;
@@ -200,6 +202,36 @@ class FixtureWriterTest {
                 "deletions",
                 (client, host) -> new StoredDeletions(client, "checkpoint").write(),
                 (client, host) -> new StoredDeletions(client, "log").write());
+    }
+
+    /** The repair recovers each partition, also the shard with archived transactional ids. */
+    @Test
+    void writeRepaired() throws Exception {
+        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("repaired"), 1, List.of());
+        cluster.setClassPath(classPath);
+        LocalNode node = cluster.node(1);
+        try {
+            cluster.start(PATIENCE);
+            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
+                int level = client.cluster().describe().featureLevel();
+                new StoredArchivedIds(client, "repaired").write();
+                node.stop(PATIENCE);
+                Path flushed = node.dataDirectory().resolve("state/flushed");
+                Files.write(flushed, new byte[] {1, 2, 3});
+                CommandRun.output("node", "repair", node.dataDirectory().toString(), "--yes");
+                try (Stream<Path> files = Files.list(node.dataDirectory())) {
+                    LocalCluster.deleteTree(files.filter(file -> file.toString().contains("set-aside-"))
+                            .findAny()
+                            .orElseThrow());
+                }
+                cluster.start(PATIENCE);
+                assertThat(client.transactions().list()).isNotEmpty();
+                node.stop(PATIENCE);
+                zip(node.dataDirectory(), Path.of("src/test/resources/level-" + level, "ratis-repaired.zip"));
+            }
+        } finally {
+            cluster.kill();
+        }
     }
 
     private interface Step {

@@ -647,6 +647,14 @@ class FixturesTest {
     }
 
     @Test
+    void shouldFenceTheArchivedIdsOfARepairedNode() throws Exception {
+        try (Node node = OneNode.start(unzip(5, "ratis-repaired"), host, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            new StoredArchivedIds(client, "repaired").assertFenced();
+        }
+    }
+
+    @Test
     void shouldRestoreTopicsWithTrimmedGaps() throws Exception {
         try (Node node = OneNode.start(folder.resolve("data"), host);
                 HoldfastClient client = HoldfastClient.connect(node.address())) {

@@ -33,6 +33,14 @@ record StoredArchivedIds(HoldfastClient client, String prefix) {
                 .close();
     }
 
+    /** A recovery has fenced the producers, also those of the ids that are only on disk. */
+    void assertFenced() {
+        String oldest = ids().get(0);
+        long before = client.transactions().describe(oldest).status().producerId();
+        open(oldest);
+        assertThat(client.transactions().describe(oldest).status().producerId()).isGreaterThan(before);
+    }
+
     void assertKept() {
         assertThat(client.transactions().list()).map(TransactionStatus::id).containsAll(ids());
         String oldest = ids().get(0);
