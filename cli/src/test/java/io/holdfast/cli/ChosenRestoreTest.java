@@ -794,34 +794,28 @@ class ChosenRestoreTest {
         client.topics().create("work", TopicConfig.builder().build());
         client.queueGroups()
                 .create("work", "g", QueueGroupConfig.builder().backlogMax(3L).build());
-        write("work", "a", "b", "c");
-        backup("create");
-        QueueLeases leases = client.queueLeases("work", "g", "worker");
-        leases.poll(3, Duration.ofSeconds(30), null).stream()
-                .skip(1)
-                .forEach(job -> leases.settle(job, Settlement.Outcome.ACCEPT, null, ""));
-        write("work", "d", "e");
-        Instant at = moment();
-        backup("create");
-        clear();
 
-        backup("restore", "--at=" + at);
+        backup("restore", "--at=" + backUpFinishedJobs(() -> true));
 
         assertThat(client.queueLeases("work", "g", "worker").poll(10, Duration.ofSeconds(30), null))
                 .hasSize(5);
     }
 
-    /** Returns a time between two backups. The first job waits, and two others were finished and replaced since the first backup. */
     private Instant backUpFinishedJobs() {
         client.topics().create("work", TopicConfig.builder().stream(THREE_JOBS).build());
         client.queueGroups().create("work", "g", QueueGroupConfig.builder().build());
+        return backUpFinishedJobs(() -> client.streams().describe("work").records() == 1);
+    }
+
+    /** Returns a time between two backups. The first job waits, and two others were finished and replaced since the first backup. */
+    private Instant backUpFinishedJobs(BooleanSupplier hasRoom) {
         write("work", "a", "b", "c");
         backup("create");
         QueueLeases leases = client.queueLeases("work", "g", "worker");
         leases.poll(3, Duration.ofSeconds(30), null).stream()
                 .skip(1)
                 .forEach(job -> leases.settle(job, Settlement.Outcome.ACCEPT, null, ""));
-        await(() -> client.streams().describe("work").records() == 1);
+        await(hasRoom);
         write("work", "d", "e");
         Instant at = moment();
         backup("create");
