@@ -41,6 +41,21 @@ func TestRemovedMemberDropsItsRecords(t *testing.T) {
 	reports.await(t, "ProcessingTimeout")
 }
 
+func TestCancelledMemberWaitsForTheFailureOfItsStream(t *testing.T) {
+	m := &member{Consumer: connect(t, Config{}).NewConsumer(joining("any"))}
+	m.ctx, m.cancel = context.WithCancel(background)
+	m.cancel()
+
+	failure := start(m.failure)
+	sleep(background, 50*time.Millisecond) // as a handler that notices the end before the reader does
+	m.state.Lock()
+	m.err = errors.New("silent")
+	m.state.notify()
+	m.state.Unlock()
+
+	expect(t, failure.result(t), "silent")
+}
+
 func TestProducerContinuesInANewTopicOfTheSameName(t *testing.T) {
 	client, topic := newTopic(t)
 	producer := client.NewProducer(topic)

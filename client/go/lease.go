@@ -34,6 +34,8 @@ type settlement struct {
 	lease time.Duration
 }
 
+type settler = batcher[settlement, *pb.SettleResult]
+
 func newJob(p *pool, delivery *pb.Delivery, arrival time.Time) *job {
 	j := &job{pool: p, delivery: delivery, bytes: proto.Size(delivery), token: append([]byte(nil), delivery.LeaseToken...),
 		partition: delivery.Record.GetPartition(), offset: delivery.Record.GetOffset(),
@@ -78,15 +80,24 @@ func (j *job) extend() {
 
 func (j *job) send(ctx context.Context, result *pb.Settlement) error {
 	result.LeaseToken = j.token
-	return j.pool.settlements.do(ctx, &entry[settlement, *pb.SettleResult]{input: settlement{result, j.lease}, bytes: proto.Size(result)})
+	return j.pool.settlerFor(j, result).do(ctx, &entry[settlement, *pb.SettleResult]{input: settlement{result, j.lease}, bytes: proto.Size(result)})
 }
 
 func (j *job) report(what string, err error) {
 	j.pool.client.report(fmt.Errorf("the job %s/%d@%d %s: %w", j.pool.poll.Topic, j.partition, j.offset, what, err))
 }
 
-func newSettler(client *Client, poll *pb.PollRequest) *batcher[settlement, *pb.SettleResult] {
-	return &batcher[settlement, *pb.SettleResult]{
+// settlerFor keeps an extension from waiting for the calls of another partition, which may be unavailable.
+func (p *pool) settlerFor(j *job, result *pb.Settlement) *settler {
+	if result.Outcome != pb.Outcome_OUTCOME_EXTEND {
+		return p.settlements
+	}
+	extensions, _ := p.extensions.LoadOrStore(j.partition, newSettler(p.client, p.poll))
+	return extensions.(*settler)
+}
+
+func newSettler(client *Client, poll *pb.PollRequest) *settler {
+	return &settler{
 		client:       client,
 		isIdempotent: true,
 		call: func(ctx context.Context, node link, settlements []settlement) ([]*pb.SettleResult, error) {

@@ -223,9 +223,11 @@ func (m *member) send(request *pb.ConsumeRequest) {
 	}
 }
 
+// failure is nil while the stream is open. A silent stream is cancelled before its reader knows the error.
 func (m *member) failure() error {
 	m.state.Lock()
 	defer m.state.Unlock()
+	m.state.await(context.Background(), func() bool { return m.err != nil || m.ctx.Err() == nil })
 	return m.err
 }
 

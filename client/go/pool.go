@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"runtime/debug"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -27,7 +28,8 @@ type pool struct {
 	poll        *pb.PollRequest
 	concurrency int
 	handler     func(context.Context, *pb.Delivery) error
-	settlements *batcher[settlement, *pb.SettleResult]
+	settlements *settler
+	extensions  sync.Map // a settler for each partition
 	// ctx ends when the worker stops. settling ends when the last settlements have had their time.
 	ctx, settling     context.Context
 	stop, endSettling func()

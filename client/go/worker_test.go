@@ -3,9 +3,12 @@ package holdfast
 import (
 	"context"
 	"errors"
+	"net"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"google.golang.org/grpc"
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	pb "holdfast.invalid/client/holdfastv1"
@@ -107,4 +110,58 @@ func TestContextOfAHandlerEndsWithItsLeaseIfNoNodeAnswers(t *testing.T) {
 	}).result(t))
 
 	reports.await(t, "has lost its lease")
+}
+
+// halfAvailable leases one job in each of two partitions. It holds each call for partition 0.
+type halfAvailable struct {
+	pb.UnimplementedQueueServiceServer
+	hasLeased, isHolding, hasExtendedAlone atomic.Bool
+}
+
+func (s *halfAvailable) Poll(ctx context.Context, _ *pb.PollRequest) (*pb.PollResponse, error) {
+	response := &pb.PollResponse{}
+	if s.hasLeased.Swap(true) {
+		sleep(ctx, 100*time.Millisecond)
+		return response, nil
+	}
+	for partition := byte(0); partition < 2; partition++ {
+		response.Deliveries = append(response.Deliveries, &pb.Delivery{LeaseToken: []byte{partition}, Lease: durationpb.New(9 * time.Second),
+			Record: &pb.StoredRecord{Partition: uint32(partition), Record: &pb.Record{}}})
+	}
+	return response, nil
+}
+
+func (s *halfAvailable) Settle(ctx context.Context, request *pb.SettleRequest) (*pb.SettleResponse, error) {
+	response := &pb.SettleResponse{}
+	for _, one := range request.Settlements {
+		for one.LeaseToken[0] == 0 && !s.hasExtendedAlone.Load() {
+			if s.isHolding.Store(true); !sleep(ctx, 10*time.Millisecond) {
+				return nil, ctx.Err()
+			}
+		}
+		response.Results = append(response.Results, &pb.SettleResult{})
+	}
+	s.hasExtendedAlone.Store(s.isHolding.Load())
+	return response, nil
+}
+
+func TestUnavailablePartitionDelaysNoExtensionOfAnother(t *testing.T) {
+	listener, server, queue := must(net.Listen("tcp", "127.0.0.1:0")), grpc.NewServer(), &halfAvailable{}
+	pb.RegisterQueueServiceServer(server, queue)
+	go server.Serve(listener)
+	t.Cleanup(server.Stop)
+	t.Setenv("HOLDFAST_CERTIFICATES", "")
+	client, _ := reporting(t, Config{Addresses: listener.Addr().String()})
+	worker := client.NewWorker(polling("any"))
+	worker.Concurrency = 2
+	ctx, stop := limited(t)
+
+	check(t, worker.Run(ctx, func(leased context.Context, job *pb.Delivery) error {
+		if job.Record.Partition == 1 {
+			await(t, "an extension or the end of the lease", func() bool { return queue.hasExtendedAlone.Load() || leased.Err() != nil })
+			expect(t, leased.Err(), "<nil>")
+			stop()
+		}
+		return nil
+	}))
 }
