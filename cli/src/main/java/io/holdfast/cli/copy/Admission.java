@@ -94,9 +94,9 @@ public record Admission(HoldfastClient client, boolean isLogNewer, boolean isPla
             if (e.reason() != ErrorReason.PERMISSION_DENIED) {
                 throw e;
             }
-            Output.error("cannot count the subjects of topic " + topic + ", so its limit for them applies at once: "
-                    + e.getMessage());
-            return false;
+            Output.error(
+                    "cannot count the subjects of topic " + topic + ", so one may exceed its limit: " + e.getMessage());
+            return true;
         }
     }
 
