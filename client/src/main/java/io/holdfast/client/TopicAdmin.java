@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -79,12 +80,19 @@ public final class TopicAdmin {
      * config.retainFor(Duration.ofDays(7)))}.
      */
     public Topic update(String name, Consumer<TopicConfig.Builder> change) {
-        while (true) {
-            Topic before = get(name, true);
+        return updateLatest(name, before -> {
             TopicConfig.Builder config = before.config().toBuilder();
             change.accept(config);
+            return update(before, config.build());
+        });
+    }
+
+    /** @param update must expect the version of the topic that it gets */
+    private Topic updateLatest(String name, UnaryOperator<Topic> update) {
+        while (true) {
+            Topic before = get(name, true);
             try {
-                return update(before, config.build());
+                return update.apply(before);
             } catch (HoldfastException e) {
                 if (e.reason() != ErrorReason.VERSION_MISMATCH) {
                     throw e;
@@ -115,19 +123,22 @@ public final class TopicAdmin {
      *     that of the topic
      */
     public Topic update(String name, TopicConfig config) {
-        return update(replacement(name, config).build());
+        return updateLatest(name, before -> update(replacement(before, config).build()));
     }
 
     /** Throws what {@link #update(String, TopicConfig)} would throw, and changes nothing. */
     public void validateUpdate(String name, TopicConfig config) {
-        update(replacement(name, config).setPlanOnly(true).build());
+        updateLatest(
+                name,
+                before -> update(replacement(before, config).setPlanOnly(true).build()));
     }
 
-    private UpdateTopicRequest.Builder replacement(String name, TopicConfig config) {
+    private static UpdateTopicRequest.Builder replacement(Topic before, TopicConfig config) {
         return UpdateTopicRequest.newBuilder()
-                .setName(name)
+                .setName(before.name())
+                .setExpectedVersion(before.version())
                 .setConfig(TopicMessages.toProto(config))
-                .setUpdateMask(TopicMessages.allSettings(config, get(name, true).config()));
+                .setUpdateMask(TopicMessages.allSettings(config, before.config()));
     }
 
     private Topic update(UpdateTopicRequest request) {
