@@ -27,6 +27,22 @@ function watched<Item>(step: Step<Item>, result: IteratorResult<Item, void>): It
   return Object.defineProperties({}, { value: read('value'), done: read('done') }) as IteratorResult<Item, void>;
 }
 
+/** Each lost race leaves a waiting `next()`, so an idle loop would grow without this limit. */
+const WAITING_MAX = 10_000;
+
+/** The `next()` that gets a result when it comes. */
+interface Waiter<Item> {
+  step: Step<Item>;
+  resolve: (result: IteratorResult<Item, void>) => void;
+  reject: (reason: unknown) => void;
+}
+
+function newWaiter<Item>(): Waiter<Item> {
+  const waiter = {} as Waiter<Item>;
+  waiter.step = new Step((resolve, reject) => void Object.assign(waiter, { resolve, reject }));
+  return waiter;
+}
+
 const SETTLED = new WeakMap<object, Step<unknown>>();
 
 /** Whether a `next()` that has lost its race holds an item. */
@@ -45,7 +61,8 @@ export function hasUnread(iterator: object): boolean {
 export function raceable<Item>(source: AsyncGenerator<Item, void>, stop: () => void, takeReady?: () => Item | undefined):
 AsyncGenerator<Item, void> {
   const [next, end] = [source.next.bind(source), source.return.bind(source)];
-  let last: Step<Item> | undefined;
+  let last: Waiter<Item> | undefined;
+  let waiting = 0;
 
   async function after(earlier: Step<Item>): Promise<IteratorResult<Item, void>> {
     await earlier;
@@ -54,14 +71,24 @@ AsyncGenerator<Item, void> {
   }
 
   source.next = () => {
-    const value = last && !last.isRaced ? takeReady?.() : undefined;
+    const value = last && !last.step.isRaced ? takeReady?.() : undefined;
     if (value) return Promise.resolve({ value, done: false });
-    const result = last?.isRaced ? after(last) : next();
-    const step: Step<Item> = new Step((resolve, reject) => void result.then((item) => {
-      SETTLED.set(source, step);
-      resolve(step.isRaced ? watched(step, item) : item);
-    }, reject));
-    return last = step;
+    if (last?.step.isRaced && waiting >= WAITING_MAX) {
+      last.reject(new RangeError(`wait for the earlier calls of next(): ${WAITING_MAX} are waiting`));
+      return Object.assign(last, newWaiter()).step;
+    }
+    const result = last?.step.isRaced ? after(last.step) : next();
+    const waiter = last = newWaiter<Item>();
+    waiting++;
+    result.then((item) => {
+      waiting--;
+      SETTLED.set(source, waiter.step);
+      waiter.resolve(waiter.step.isRaced ? watched(waiter.step, item) : item);
+    }, (error) => {
+      waiting--;
+      waiter.reject(error);
+    });
+    return waiter.step;
   };
   source.return = (value) => {
     last = undefined;

@@ -1,4 +1,4 @@
-import { isUint8Array } from 'node:util/types';
+import { isDate, isUint8Array } from 'node:util/types';
 import type { SchemaFormat } from './generated/holdfast/v1/SchemaFormat';
 import { check, checkOptions } from './checks';
 import type { Client } from './index';
@@ -20,8 +20,22 @@ export interface Codec {
   decode(bytes: Buffer): unknown;
 }
 
+interface Writer {
+  id: number;
+  codec: Codec;
+}
+
 const HEADER_BYTES = 5;
 const CODECS_MAX = 1_000;
+
+/** Unlike `structuredClone`, it keeps Buffers and instances of classes, which the codecs need. */
+function copyOf(value: unknown): unknown {
+  if (isUint8Array(value)) return Buffer.isBuffer(value) ? Buffer.from(value) : value.slice();
+  if (isDate(value)) return new Date(value);
+  if (Array.isArray(value)) return value.map(copyOf);
+  const isPlain = typeof value === 'object' && value !== null && [Object.prototype, null].includes(Object.getPrototypeOf(value) as object);
+  return isPlain ? Object.fromEntries(Object.entries(value).map(([name, field]) => [name, copyOf(field)])) : value;
+}
 
 /** Converts values to and from Confluent's framing: a zero byte, the id of the schema, and the data. */
 export abstract class Serializer<Value> {
@@ -30,7 +44,8 @@ export abstract class Serializer<Value> {
   readonly #text?: string;
   /** By the id of their schema. */
   readonly #codecs = new Map<number, Promise<Codec>>();
-  #id?: Promise<number>;
+  #writing?: Promise<Writer>;
+  #writer?: Writer;
 
   protected constructor(client: Client, topic: string, private readonly format: SchemaFormat, private readonly options: SerializerOptions) {
     if (!REGISTRIES.has(client)) throw new TypeError('give the client first, and then the topic');
@@ -43,11 +58,10 @@ export abstract class Serializer<Value> {
   }
 
   async serialize(value: Value): Promise<Buffer> {
-    const id = await (this.#id ??= this.#findId().catch((error) => {
-      this.#id = undefined;
-      throw error;
-    }));
-    const bytes = Buffer.concat([Buffer.alloc(HEADER_BYTES), (await this.#codec(id)).encode(value)]);
+    // The caller may change the value while the schema loads.
+    const given = this.#writer ? value : copyOf(value);
+    const { id, codec } = this.#writer ?? await (this.#writing ??= this.#loadWriter());
+    const bytes = Buffer.concat([Buffer.alloc(HEADER_BYTES), codec.encode(given)]);
     bytes.writeUInt32BE(id, 1);
     return bytes;
   }
@@ -68,6 +82,15 @@ export abstract class Serializer<Value> {
   /** The schema of the options, which need not be registered. */
   protected async ownSchema(): Promise<Source | undefined> {
     return this.#text === undefined ? undefined : { text: this.#text, references: await this.#registry.resolve(this.options.references ?? []) };
+  }
+
+  async #loadWriter(): Promise<Writer> {
+    try {
+      const id = await this.#findId();
+      return this.#writer = { id, codec: await this.#codec(id) };
+    } finally {
+      this.#writing = undefined;
+    }
   }
 
   async #findId(): Promise<number> {

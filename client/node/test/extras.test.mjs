@@ -67,6 +67,16 @@ describe('serializers', { concurrency: true }, () => {
       await assert.rejects(reader.deserialize(Buffer.from('plain')), /has no schema/);
       assert.equal(await reader.deserialize(null), null);
     });
+
+    test(`${Serializer.name} writes an object that the program uses again`, async (t) => {
+      const [serializer, sale] = [new Serializer(connect(t), unique(), options), { item: 'lamp' }];
+
+      for (const ids of [[1, 2], [3, 4]]) {
+        const written = await Promise.all(ids.map((id) => serializer.serialize(Object.assign(sale, { id }))));
+
+        assert.deepEqual(await Promise.all(written.map(async (bytes) => (await serializer.deserialize(bytes)).id)), ids);
+      }
+    });
   }
 
   test('Avro converts an old record to the schema of the reader', async (t) => {

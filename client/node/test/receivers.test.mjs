@@ -71,6 +71,19 @@ describe('readers, consumers and workers', { concurrency: true }, () => {
     }
   });
 
+  test('a reader keeps only 10,000 calls of next() that have lost their race', async (t) => {
+    const { client, topic } = await newTopic(t);
+    const iterator = client.reader(topic)[Symbol.asyncIterator]();
+    let refused = 0;
+    for (let race = 0; race < 10_500; race++) await Promise.race([iterator.next().catch(() => refused++), null]);
+
+    await client.producer(topic).sendAll(numbers(2).map((value) => ({ value })));
+
+    assert.equal(refused, 500);
+    assert.deepEqual([`${(await iterator.next()).value.value}`, `${(await iterator.next()).value.value}`], numbers(2));
+    await iterator.return();
+  });
+
   test('the position of a subscription leaves out a message that has lost the race', async (t) => {
     const { client, topic } = await newTopic(t);
     const subscription = await client.subscribe(topic);
