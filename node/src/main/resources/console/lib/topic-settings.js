@@ -35,8 +35,11 @@ const hasKafkaPartitioner = (config) => config.partitioner === 'KAFKA';
 const spanValue = (text) => (text ? span(seconds(text)) : '');
 const sizeValue = (number) => (Number(number) > 0 ? size(Number(number)) : '');
 const subjectsValue = (config) => (config.subjects ?? []).join(' ');
+const localSizeValue = (number) => (number === undefined ? '' : sizeValue(number) || '0');
 /** An empty field and a zero both remove a limit. */
 const isNoLimit = (text) => /^(0+\s*[a-z]*)?$/i.test(text);
+/** A local limit of zero moves all records to the tier. */
+const isNoLocalLimit = (text) => /^(none)?$/i.test(text);
 
 /** Inputs for the settings of a topic. @param {object} [config] what it has now */
 export const settingsFields = (config = {}) => html`
@@ -49,7 +52,7 @@ export const settingsFields = (config = {}) => html`
   <label>Move records to the tier after <input name="retainLocalFor" placeholder="never, or 1d" ?disabled=${Boolean(config.stream)}
     .value=${spanValue(config.retainLocalFor)}></label>
   <label>Move records to the tier beyond <input name="retainLocalBytes" placeholder="never, or 1GiB a partition" ?disabled=${Boolean(config.stream)}
-    .value=${sizeValue(config.retainLocalBytes)}></label>
+    .value=${localSizeValue(config.retainLocalBytes)}></label>
   <label>Ignore repeated message ids within <input name="dedupWindow" placeholder="never, or 1h" .value=${spanValue(config.dedupWindow)}></label>
   <label class="check"><input type="checkbox" name="compact" ?disabled=${Boolean(config.stream)} ?checked=${Boolean(config.compaction)}> Keep only the last record of each key</label>
   <label>Largest batch of records <input name="maxMessageBytes" placeholder="limit of the nodes, or 2MiB"
@@ -70,13 +73,15 @@ export function changedSettings(values, config = {}) {
       changed[name] = wanted;
     }
   };
-  const setLimit = (name, shown) => {
+  const setLimit = (name, shown, isNone = isNoLimit) => {
     const typed = (values[name] ?? '').trim();
-    set(name, typed, shown(config[name]), isNoLimit(typed) ? null : typed);
+    set(name, typed, shown(config[name]), isNone(typed) ? null : typed);
   };
-  ['retainFor', 'retainLocalFor', 'keepSettledFor', 'dedupWindow', 'timestampBeforeMax', 'timestampAfterMax']
+  ['retainFor', 'keepSettledFor', 'dedupWindow', 'timestampBeforeMax', 'timestampAfterMax']
     .forEach((name) => setLimit(name, spanValue));
-  ['retainBytes', 'retainLocalBytes', 'maxMessageBytes'].forEach((name) => setLimit(name, sizeValue));
+  ['retainBytes', 'maxMessageBytes'].forEach((name) => setLimit(name, sizeValue));
+  setLimit('retainLocalFor', spanValue, isNoLocalLimit);
+  setLimit('retainLocalBytes', localSizeValue, isNoLocalLimit);
   const subjects = (values.subjects ?? '').split(' ').filter(Boolean);
   set('subjects', subjects.join(' '), subjectsValue(config), subjects);
   set('compaction', Boolean(values.compact), Boolean(config.compaction), values.compact ? {} : null);
@@ -91,13 +96,14 @@ export function changedSettings(values, config = {}) {
 export function settingsOptions(changed) {
   const time = (value) => (value === null ? '0s' : value);
   const amount = (value) => (value === null ? '0' : value);
+  const local = (value) => (value === null ? 'none' : value);
   return {
     subjects: changed.subjects?.join(','),
     'no-subjects': changed.subjects?.length === 0,
     'retain-for': time(changed.retainFor),
     'retain-bytes': amount(changed.retainBytes),
-    'retain-local-for': time(changed.retainLocalFor),
-    'retain-local-bytes': amount(changed.retainLocalBytes),
+    'retain-local-for': local(changed.retainLocalFor),
+    'retain-local-bytes': local(changed.retainLocalBytes),
     'dedup-window': time(changed.dedupWindow),
     compact: Boolean(changed.compaction),
     'no-compact': changed.compaction === null,

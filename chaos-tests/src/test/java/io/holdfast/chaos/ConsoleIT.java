@@ -445,6 +445,15 @@ class ConsoleIT extends HealthyCluster {
         browser.see("a partition on disk");
         browser.see("First local offset");
         assertThat(client.topics().get("history").config().retainLocalBytes()).isEqualTo(1 << 20);
+
+        browser.click("Change");
+        browser.type("retainLocalFor", "0s");
+        browser.type("retainLocalBytes", "none");
+        checkCommand("topic update history --retain-local-for 0s --retain-local-bytes none");
+        browser.run("document.querySelector('dialog form').requestSubmit()");
+
+        browser.see("0 ms on disk");
+        assertThat(client.topics().get("history").config().retainLocalBytes()).isNull();
     }
 
     @Test

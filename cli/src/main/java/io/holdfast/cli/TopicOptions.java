@@ -74,21 +74,21 @@ public final class TopicOptions {
 
     @Option(
             names = "--retain-local-for",
-            converter = Times.class,
+            converter = OptionalLimits.Millis.class,
             paramLabel = "TIME",
             description =
                     "Move records that are older than this from the disks to the tier, such as 1d: see holdfast tier."
-                            + " 0s means no local limit. Default: no local limit.")
+                            + " Default: none.")
     @Nullable
-    Duration retainLocalFor;
+    Long retainLocalMs;
 
     @Option(
             names = "--retain-local-bytes",
-            converter = Sizes.class,
+            converter = OptionalLimits.Bytes.class,
             paramLabel = "SIZE",
             description =
                     "Move the oldest records to the tier when a partition has more than this on a disk, such as 1GiB."
-                            + " 0 means no local limit. Default: no local limit.")
+                            + " Default: none.")
     @Nullable
     Long retainLocalBytes;
 
@@ -267,11 +267,11 @@ public final class TopicOptions {
         if (retainBytes != null) {
             config.retainBytes(retainBytes);
         }
-        if (retainLocalFor != null) {
-            config.retainLocalFor(retainLocalFor.isZero() ? null : retainLocalFor);
+        if (retainLocalMs != null) {
+            config.retainLocalFor(OptionalLimits.duration(retainLocalMs));
         }
         if (retainLocalBytes != null) {
-            config.retainLocalBytes(retainLocalBytes == 0 ? null : retainLocalBytes);
+            config.retainLocalBytes(OptionalLimits.number(retainLocalBytes));
         }
         if (settled != null) {
             config.settled(SettledRetention.valueOf(settled.name().toUpperCase(Locale.ROOT)));

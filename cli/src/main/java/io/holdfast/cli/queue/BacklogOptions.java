@@ -1,54 +1,24 @@
 package io.holdfast.cli.queue;
 
-import io.holdfast.cli.Arguments;
+import io.holdfast.cli.OptionalLimits;
 import io.holdfast.cli.TimeSpans;
 import io.holdfast.client.DeadLetterExchange;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.QueueOverflow;
-import io.holdfast.node.config.Numbers;
-import io.holdfast.node.config.Units;
-import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
 /** The settings of a queue group that concern its backlog and its dropped records. Settings that are not given stay as they are. */
 final class BacklogOptions {
-    /** Stands for the word none, because 0 is a valid limit. */
-    private static final long NONE = -1;
-
     enum Overflow {
         drop_oldest,
         refuse_new
     }
 
-    static final class Millis implements ITypeConverter<Long> {
-        @Override
-        public Long convert(String text) {
-            return text.equals("none")
-                    ? NONE
-                    : Arguments.read(() -> Units.longDuration(text)).toMillis();
-        }
-    }
-
-    static final class Count implements ITypeConverter<Long> {
-        @Override
-        public Long convert(String text) {
-            return text.equals("none") ? NONE : Arguments.read(() -> Numbers.whole(text, 0, Long.MAX_VALUE));
-        }
-    }
-
-    static final class Bytes implements ITypeConverter<Long> {
-        @Override
-        public Long convert(String text) {
-            return text.equals("none") ? NONE : Arguments.read(() -> Units.bytes(text));
-        }
-    }
-
     @Option(
             names = "--ttl",
-            converter = Millis.class,
+            converter = OptionalLimits.Millis.class,
             paramLabel = "TIME",
             description = "Drop a record that is this old and not leased. With 0s, only a member that already waits"
                     + " gets it. Default: none.")
@@ -64,7 +34,7 @@ final class BacklogOptions {
 
     @Option(
             names = "--backlog-max",
-            converter = Count.class,
+            converter = OptionalLimits.Count.class,
             paramLabel = "N",
             description = "Maximum number of records that wait for a member or for their retry, per partition."
                     + " Default: none.")
@@ -73,7 +43,7 @@ final class BacklogOptions {
 
     @Option(
             names = "--backlog-bytes-max",
-            converter = Bytes.class,
+            converter = OptionalLimits.Bytes.class,
             paramLabel = "SIZE",
             description = "The same limit for the bytes of their values, such as 1GiB. Default: none.")
     @Nullable
@@ -138,16 +108,16 @@ final class BacklogOptions {
 
     void applyTo(QueueGroupConfig before, QueueGroupConfig.Builder config) {
         if (ttlMs != null) {
-            config.ttl(ttlMs == NONE ? null : Duration.ofMillis(ttlMs));
+            config.ttl(OptionalLimits.duration(ttlMs));
         }
         if (expireEagerly != null) {
             config.expireEagerly(expireEagerly);
         }
         if (backlogMax != null) {
-            config.backlogMax(backlogMax == NONE ? null : backlogMax);
+            config.backlogMax(OptionalLimits.number(backlogMax));
         }
         if (backlogBytesMax != null) {
-            config.backlogBytesMax(backlogBytesMax == NONE ? null : backlogBytesMax);
+            config.backlogBytesMax(OptionalLimits.number(backlogBytesMax));
         }
         if (overflow != null) {
             config.overflow(QueueOverflow.valueOf(overflow.name().toUpperCase(Locale.ROOT)));
