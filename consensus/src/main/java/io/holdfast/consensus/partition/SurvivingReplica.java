@@ -96,7 +96,7 @@ public final class SurvivingReplica {
 
     /** Fails if the closed replica cannot be opened, and marks it as stopped. */
     public void checkOpens() throws IOException {
-        offline(Long.MAX_VALUE, -1, machine -> {});
+        offline(Long.MAX_VALUE, 0, machine -> {});
     }
 
     /**
@@ -182,7 +182,7 @@ public final class SurvivingReplica {
         }
     }
 
-    /** @param reported the index up to which the recovery counts on this log. Only damage after it may end the log */
+    /** @param reported the index up to which the recovery counts on this log; 0 for no entry. Only damage after it may end the log */
     private record LogWithoutGroup(ReplicatedGroup group, EntryId checkpoint, long last, long reported)
             implements EntryLog {
         @Override
@@ -192,7 +192,7 @@ public final class SurvivingReplica {
                     visitor.visit(id, command);
                 }
             });
-            if (read.damage() != null && read.last().index() < reported) {
+            if (read.damage() != null && Math.max(0, read.last().index()) < reported) {
                 throw new IOException(
                         "run holdfast cluster recover again if this lasts: the Raft log was damaged after the"
                                 + " recovery had chosen it: " + read.damage());

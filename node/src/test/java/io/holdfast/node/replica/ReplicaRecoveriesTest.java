@@ -70,7 +70,7 @@ class ReplicaRecoveriesTest {
         group = metadata.create(topic, 1, 1).get(0);
         node.state.publish(metadata.image());
         node.replicas.add(metadata.image(), metadata.image().topic(topic), 0);
-        append(10);
+        append("earliest".getBytes(ISO_8859_1));
         append(PayloadStore.WRITTEN_ONCE_BYTES_MIN);
     }
 
@@ -83,17 +83,7 @@ class ReplicaRecoveriesTest {
     @EnumSource(names = {"PARTITION_ENGINE_RATIS", "PARTITION_ENGINE_SHARED"})
     void shouldApplyItsWholeLogOnceWhereverItCrashes(PartitionEngine formedWith) throws Exception {
         start(formedWith);
-        long recovery = begin(PartitionToRecover.newBuilder());
-        node.identity.storeReplica(
-                group,
-                node.identity.replica(group).toBuilder()
-                        .setSealedForRecovery(recovery)
-                        .build());
-        restart();
-        if (engine == PARTITION_ENGINE_RATIS) { // it takes a checkpoint when it stops
-            node.tables.write(new StateTables.Update().delete(StateTables.Table.CHECKPOINTS, group.bytes()));
-            restart();
-        }
+        restartSealed();
         assertThat(replica().highWatermark()).as("applied records").isZero();
         sealAndReport();
 
@@ -111,17 +101,12 @@ class ReplicaRecoveriesTest {
         assertOffsetsAfterAnAppend(0L, 1L, SKIP + 2, SKIP + 3);
     }
 
-    @Test
-    void shouldNotContinueWithoutAnEntryThatWasDamagedAfterItsReport() throws Exception {
-        start(PARTITION_ENGINE_SHARED);
+    @ParameterizedTest
+    @EnumSource(names = {"PARTITION_ENGINE_RATIS", "PARTITION_ENGINE_SHARED"})
+    void shouldNotContinueWithoutAnEntryThatWasDamagedAfterItsReport(PartitionEngine formedWith) throws Exception {
+        start(formedWith);
         append("marked".getBytes(ISO_8859_1));
-        long recovery = begin(PartitionToRecover.newBuilder());
-        node.identity.storeReplica(
-                group,
-                node.identity.replica(group).toBuilder()
-                        .setSealedForRecovery(recovery)
-                        .build());
-        restart();
+        restartSealed();
         sealAndReport();
 
         replaceInJournal("marked", "MARKED");
@@ -130,6 +115,19 @@ class ReplicaRecoveriesTest {
         replaceInJournal("MARKED", "marked");
         continueAlone();
         assertOffsetsAfterAnAppend(0L, 1L, 2L, SKIP + 3);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PARTITION_ENGINE_RATIS", "PARTITION_ENGINE_SHARED"})
+    void shouldContinueIfItHasReportedThatItsFirstEntryIsDamaged(PartitionEngine formedWith) throws Exception {
+        start(formedWith);
+        restartSealed();
+        replaceInJournal("earliest", "EARLIEST");
+        sealAndReport();
+
+        continueAlone();
+
+        assertOffsetsAfterAnAppend(SKIP);
     }
 
     @ParameterizedTest
@@ -146,13 +144,7 @@ class ReplicaRecoveriesTest {
         propose(PartitionCommand.newBuilder()
                 .setMirrorFence(MirrorFence.newBuilder().setEpoch(2).setSkip(skip)));
         assertThat(replica().highWatermark()).isEqualTo(end);
-        long recovery = begin(PartitionToRecover.newBuilder());
-        node.identity.storeReplica(
-                group,
-                node.identity.replica(group).toBuilder()
-                        .setSealedForRecovery(recovery)
-                        .build());
-        restart();
+        restartSealed();
 
         assertThat(node.recoveries.verify(replica()).orElseThrow().getEndOffset())
                 .isEqualTo(end);
@@ -262,6 +254,21 @@ class ReplicaRecoveriesTest {
                 .setBeginRecovery(
                         BeginRecoveryCommand.newBuilder().setSkip(SKIP).addPartitions(partition)));
         return recovery();
+    }
+
+    /** A sealed replica applies no entries at its start. */
+    private void restartSealed() throws IOException {
+        long recovery = begin(PartitionToRecover.newBuilder());
+        node.identity.storeReplica(
+                group,
+                node.identity.replica(group).toBuilder()
+                        .setSealedForRecovery(recovery)
+                        .build());
+        restart();
+        if (engine == PARTITION_ENGINE_RATIS) { // it takes a checkpoint when it stops
+            node.tables.write(new StateTables.Update().delete(StateTables.Table.CHECKPOINTS, group.bytes()));
+            restart();
+        }
     }
 
     private void sealAndReport() throws IOException {
