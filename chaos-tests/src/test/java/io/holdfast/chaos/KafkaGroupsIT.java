@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.MemberToRemove;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -161,6 +163,10 @@ class KafkaGroupsIT extends KafkaCluster {
                         TestCluster.PATIENCE,
                         () -> second.poll(POLL).isEmpty()
                                 && describe(admin, "instances").groupState() == GroupState.RECONCILING);
+                ListGroupsOptions reconciling = new ListGroupsOptions().inGroupStates(Set.of(GroupState.RECONCILING));
+                assertThat(admin.listGroups(reconciling).all().get())
+                        .extracting(GroupListing::groupId)
+                        .contains("instances");
             }
             assertThat(client.consumerGroups().describe("instances").members()).hasSize(2);
 

@@ -12,6 +12,7 @@ import io.holdfast.protocols.kafka.GatewayOffsets;
 import io.holdfast.protocols.kafka.GatewayQueues.Queue;
 import io.holdfast.protocols.kafka.KafkaContext;
 import io.holdfast.protocols.kafka.PartitionRef;
+import io.holdfast.v1.ConsumerGroup;
 import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.DeleteConsumerGroupRequest;
 import io.holdfast.v1.DeleteQueueGroupRequest;
@@ -61,7 +62,7 @@ public final class KafkaGroupAdmin {
 
     /** The groups that this node coordinates. Clients ask all nodes. */
     public CompletableFuture<ListGroupsResponseData> list(RequestContext context, ListGroupsRequestData request) {
-        return groups.list(context).handle((stored, failure) -> {
+        return listStored(context).handle((stored, failure) -> {
             if (failure != null) {
                 return new ListGroupsResponseData().setErrorCode(KafkaErrors.COORDINATOR_NOT_AVAILABLE);
             }
@@ -74,13 +75,7 @@ public final class KafkaGroupAdmin {
                                     .setProtocolType(SHARE)
                                     .setGroupType(SHARE)
                                     .setGroupState(state)));
-            stored.forEach(group -> all.put(
-                    group.getName(),
-                    new ListedGroup()
-                            .setGroupId(group.getName())
-                            .setProtocolType(CONSUMER)
-                            .setGroupType(CONSUMER)
-                            .setGroupState(group.getMembers() > 0 ? STABLE : EMPTY)));
+            stored.forEach(group -> all.put(group.groupId(), group));
             groups.visible(context, members.emptyViews())
                     .forEach((name, group) -> all.putIfAbsent(name, listed(name, group)));
             groups.visible(context, members.views()).forEach((name, group) -> all.put(name, listed(name, group)));
@@ -91,6 +86,29 @@ public final class KafkaGroupAdmin {
                             .filter(one -> matches(states, one.groupState()) && matches(types, one.groupType()))
                             .toList());
         });
+    }
+
+    private CompletableFuture<List<ListedGroup>> listStored(RequestContext context) {
+        return groups.list(context)
+                .thenCompose(stored -> GrpcFutures.all(stored.stream()
+                        .map(group -> state(context, group)
+                                .thenApply(state -> new ListedGroup()
+                                        .setGroupId(group.getName())
+                                        .setProtocolType(CONSUMER)
+                                        .setGroupType(CONSUMER)
+                                        .setGroupState(state)))
+                        .toList()));
+    }
+
+    /** Only a description shows whether partitions are moving. A group that is deleted meanwhile has no members. */
+    private CompletableFuture<String> state(RequestContext context, ConsumerGroup group) {
+        return group.getMembers() == 0
+                ? CompletableFuture.completedFuture(EMPTY)
+                : groups.describe(context, group.getName())
+                        .thenApply(KafkaGroupViews::state)
+                        .exceptionallyCompose(failure -> KafkaGroupViews.isNotFound(failure)
+                                ? CompletableFuture.completedFuture(EMPTY)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     private static ListedGroup listed(String name, ClassicGroup.View group) {

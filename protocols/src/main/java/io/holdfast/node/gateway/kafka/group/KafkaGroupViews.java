@@ -75,7 +75,7 @@ public final class KafkaGroupViews {
                 steps);
     }
 
-    private static boolean isNotFound(Throwable failure) {
+    static boolean isNotFound(Throwable failure) {
         return Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_GROUP_NOT_FOUND;
     }
 
@@ -223,7 +223,7 @@ public final class KafkaGroupViews {
     }
 
     /** A partition that is kept for a member who is away does not move. */
-    private static String state(DescribeConsumerGroupResponse group) {
+    static String state(DescribeConsumerGroupResponse group) {
         Set<String> present = group.getMembersList().stream()
                 .filter(member -> !member.getAway())
                 .map(ConsumerGroupMember::getMemberId)
