@@ -290,6 +290,27 @@ class TierReadsIT extends TierCluster {
                 .isEqualTo(300);
     }
 
+    /** Nothing has read the object, so the leader must download it to see the gap. */
+    @Test
+    void shouldContinueBeforeAbortedRecordsThatWereTrimmedInAnObject() {
+        create("gapped", 1);
+        write(client, "gapped", 0, 0, 5);
+        try (Producer producer = client.newTransactionalProducer(
+                        new TransactionSettings("gapped", Duration.ofMinutes(10)),
+                        ProducerSettings.builder().deliveryTimeout(PATIENCE).build());
+                Transaction aborted = producer.beginTransaction()) {
+            aborted.send(record("gapped", 0, 1000)).join();
+            aborted.abort();
+        }
+        write(client, "gapped", 0, 5, 200);
+        awaitOffloaded("gapped", 0, 100);
+
+        client.topics().trim(TopicPartition.of("gapped", 0), 6);
+
+        assertThat(numbers(client, ReaderSettings.builder("gapped").from(Position.offset(5))))
+                .isEqualTo(range(5, 200));
+    }
+
     @Test
     void shouldKeepTheRecordsOfAQueueGroupOnTheDisksAndNeverSkipForIt() {
         create("jobs", 1);
