@@ -78,7 +78,7 @@ public final class TopicOptions {
             paramLabel = "TIME",
             description =
                     "Move records that are older than this from the disks to the tier, such as 1d: see holdfast tier."
-                            + " Default: none.")
+                            + " 0s moves all records. Default: none.")
     @Nullable
     Long retainLocalMs;
 
@@ -88,7 +88,7 @@ public final class TopicOptions {
             paramLabel = "SIZE",
             description =
                     "Move the oldest records to the tier when a partition has more than this on a disk, such as 1GiB."
-                            + " Default: none.")
+                            + " 0 moves all records. Default: none.")
     @Nullable
     Long retainLocalBytes;
 
