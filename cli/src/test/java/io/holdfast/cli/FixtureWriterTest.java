@@ -9,17 +9,12 @@ import io.holdfast.client.HoldfastClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -34,12 +29,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledIfSystemProperty(named = "holdfast.jars", matches = ".+")
 @Tag("tool")
 class FixtureWriterTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-
-    private final String classPath = System.getProperty("holdfast.jars") + "/*";
+    private static final Map<String, String> MQTT = Map.of("HOLDFAST_LISTEN_MQTT_PORT", String.valueOf(MqttWire.PORT));
 
     @TempDir
     Path folder;
+
+    private FixtureNode start(String... settings) throws IOException {
+        return start(Map.of(), settings);
+    }
+
+    private FixtureNode start(Map<String, String> variables, String... settings) throws IOException {
+        return new FixtureNode(folder, variables, settings);
+    }
 
     @Test
     void write() throws Exception {
@@ -52,45 +53,26 @@ class FixtureWriterTest {
     /** For the version of level 2, which gives a quorum queue the rules of a classic one. */
     @Test
     void writeQuorumQueue() throws Exception {
-        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("quorum"), 1, List.of());
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        try {
-            cluster.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                if (client.cluster().describe().featureLevel() == 2) {
-                    new StoredQuorumQueue(client).declare();
-                    node.stop(PATIENCE);
-                    zip(node.dataDirectory(), Path.of("src/test/resources/level-2/ratis-quorum.zip"));
-                }
+        try (FixtureNode node = start()) {
+            if (node.level == 2) {
+                new StoredQuorumQueue(node.client).declare();
+                node.stop();
+                node.keep("ratis-quorum");
             }
-        } finally {
-            cluster.kill();
         }
     }
 
     /** A journal with entries whose records are only in segments. No checkpoint has them. */
     @Test
     void writeLargeEntries() throws Exception {
-        LocalCluster cluster =
-                LocalCluster.createOnFreePorts(folder.resolve("large"), 1, List.of("partitions:", "  engine: shared"));
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        try {
-            cluster.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                StoredLargeEntries.write(client);
-                int level = client.cluster().describe().featureLevel();
-                if (level >= 3) {
-                    new StoredQuorumQueue(client).write();
-                }
-                node.kill();
-                if (level >= 2) {
-                    zip(node.dataDirectory(), Path.of("src/test/resources/level-" + level, "shared-large.zip"));
-                }
+        try (FixtureNode node = start("partitions:", "  engine: shared")) {
+            StoredLargeEntries.write(node.client);
+            if (node.level >= 3) {
+                new StoredQuorumQueue(node.client).write();
             }
-        } finally {
-            cluster.kill();
+            if (node.level >= 2) {
+                node.keep("shared-large");
+            }
         }
     }
 
@@ -100,55 +82,30 @@ class FixtureWriterTest {
      */
     @Test
     void writeRaftJournal() throws Exception {
-        LocalCluster cluster = LocalCluster.createOnFreePorts(
-                folder.resolve("journal"),
-                1,
-                List.of("partitions.hibernate-after: 0s", "raft.checkpoint-interval: 1h"));
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        try {
-            int level = 0;
-            for (int start = 0; start < 3; start++) {
-                node.setLauncher(List.of(), Map.of("HOLDFAST_RAFT_JOURNAL", String.valueOf(start > 0)));
-                cluster.start(PATIENCE);
-                try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                    level = client.cluster().describe().featureLevel();
-                    if (start == 0) {
-                        StoredLargeEntries.write(client);
-                    } else {
-                        StoredLargeEntries.append(client);
-                    }
-                }
+        try (FixtureNode node = start(
+                Map.of("HOLDFAST_RAFT_JOURNAL", "false"),
+                "partitions.hibernate-after: 0s",
+                "raft.checkpoint-interval: 1h")) {
+            StoredLargeEntries.write(node.client);
+            for (int restart = 0; restart < 2; restart++) {
                 node.kill();
+                node.start(Map.of("HOLDFAST_RAFT_JOURNAL", "true"));
+                StoredLargeEntries.append(node.client);
             }
-            zip(node.dataDirectory(), Path.of("src/test/resources/level-" + level, "ratis-journal.zip"));
-        } finally {
-            cluster.kill();
+            node.keep("ratis-journal");
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"ratis", "shared"})
     void writeMirrors(String engine) throws Exception {
-        LocalCluster cluster = LocalCluster.createOnFreePorts(
-                folder.resolve("mirrors"), 1, List.of("partitions:", "  engine: " + engine));
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        try {
-            cluster.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                int level = client.cluster().describe().featureLevel();
-                if (level >= 3) {
-                    new StoredMirrors(client).write("checkpoint");
-                    node.stop(PATIENCE);
-                    cluster.start(PATIENCE);
-                    new StoredMirrors(client).write("log");
-                    node.kill();
-                    zip(node.dataDirectory(), Path.of("src/test/resources/level-" + level, engine + "-mirrors.zip"));
-                }
+        try (FixtureNode node = start("partitions:", "  engine: " + engine)) {
+            if (node.level >= 3) {
+                new StoredMirrors(node.client).write("checkpoint");
+                node.restart();
+                new StoredMirrors(node.client).write("log");
+                node.keep(engine + "-mirrors");
             }
-        } finally {
-            cluster.kill();
         }
     }
 
@@ -207,30 +164,20 @@ class FixtureWriterTest {
     /** The repair recovers each partition, also the shard with archived transactional ids. */
     @Test
     void writeRepaired() throws Exception {
-        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("repaired"), 1, List.of());
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        try {
-            cluster.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                int level = client.cluster().describe().featureLevel();
-                new StoredArchivedIds(client, "repaired").write();
-                node.stop(PATIENCE);
-                Path flushed = node.dataDirectory().resolve("state/flushed");
-                Files.write(flushed, new byte[] {1, 2, 3});
-                CommandRun.output("node", "repair", node.dataDirectory().toString(), "--yes");
-                try (Stream<Path> files = Files.list(node.dataDirectory())) {
-                    LocalCluster.deleteTree(files.filter(file -> file.toString().contains("set-aside-"))
-                            .findAny()
-                            .orElseThrow());
-                }
-                cluster.start(PATIENCE);
-                assertThat(client.transactions().list()).isNotEmpty();
-                node.stop(PATIENCE);
-                zip(node.dataDirectory(), Path.of("src/test/resources/level-" + level, "ratis-repaired.zip"));
+        try (FixtureNode node = start()) {
+            new StoredArchivedIds(node.client, "repaired").write();
+            node.stop();
+            Files.write(node.data().resolve("state/flushed"), new byte[] {1, 2, 3});
+            CommandRun.output("node", "repair", node.data().toString(), "--yes");
+            try (Stream<Path> files = Files.list(node.data())) {
+                LocalCluster.deleteTree(files.filter(file -> file.toString().contains("set-aside-"))
+                        .findAny()
+                        .orElseThrow());
             }
-        } finally {
-            cluster.kill();
+            node.start();
+            assertThat(node.client.transactions().list()).isNotEmpty();
+            node.stop();
+            node.keep("ratis-repaired");
         }
     }
 
@@ -239,30 +186,17 @@ class FixtureWriterTest {
     }
 
     private void writeAroundACheckpoint(String engine, String name, Step first, Step second) throws Exception {
-        LocalCluster cluster = LocalCluster.createOnFreePorts(
-                folder.resolve(name), 1, List.of("partitions.engine: " + engine, "partitions.hibernate-after: 0s"));
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        node.setLauncher(List.of(), variables("2s"));
-        try {
-            cluster.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                int level = client.cluster().describe().featureLevel();
-                first.write(client, node.host());
-                Thread.sleep(10_000); // the shared engine writes checkpoints at their interval, but not at a stop
-                node.stop(PATIENCE);
-                node.setLauncher(List.of(), variables("1h"));
-                cluster.start(PATIENCE);
-                second.write(client, node.host());
-                Path fixtures = Path.of("src/test/resources/level-" + level);
-                if (engine.equals("ratis")) {
-                    zip(backUp(node), fixtures.resolve(name + "-backup.zip"));
-                }
-                node.kill();
-                zip(node.dataDirectory(), fixtures.resolve(engine + "-" + name + ".zip"));
+        try (FixtureNode node =
+                start(variables("2s"), "partitions.engine: " + engine, "partitions.hibernate-after: 0s")) {
+            first.write(node.client, node.host());
+            Thread.sleep(10_000); // the shared engine writes checkpoints at their interval, but not at a stop
+            node.stop();
+            node.start(variables("1h"));
+            second.write(node.client, node.host());
+            if (engine.equals("ratis")) {
+                node.keepBackup(name + "-backup");
             }
-        } finally {
-            cluster.kill();
+            node.keep(engine + "-" + name);
         }
     }
 
@@ -315,222 +249,120 @@ class FixtureWriterTest {
 
     private void writeTopics(String name, BiConsumer<HoldfastClient, String> writer, String... settings)
             throws Exception {
-        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve(name), 1, List.of(settings));
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        try {
-            cluster.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                int level = client.cluster().describe().featureLevel();
-                if (level >= 3) {
-                    writer.accept(client, "checkpoint");
-                    node.stop(PATIENCE);
-                    cluster.start(PATIENCE);
-                    writer.accept(client, "log");
-                    keepWithBackup(node, level, name);
-                }
+        try (FixtureNode node = start(settings)) {
+            if (node.level >= 3) {
+                writer.accept(node.client, "checkpoint");
+                node.restart();
+                writer.accept(node.client, "log");
+                node.keepWithBackup(name);
             }
-        } finally {
-            cluster.kill();
         }
     }
 
     @Test
     void writeLetters() throws Exception {
-        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("letters"), 1, List.of());
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        try {
-            cluster.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                int level = client.cluster().describe().featureLevel();
-                if (level < 3) {
-                    return;
-                }
-                StoredLetters letters = new StoredLetters(client);
+        try (FixtureNode node = start()) {
+            if (node.level >= 3) {
+                StoredLetters letters = new StoredLetters(node.client);
                 letters.writeFirst();
-                new StoredBackupHolds(client).writeFirst();
-                node.stop(PATIENCE);
-                cluster.start(PATIENCE);
+                new StoredBackupHolds(node.client).writeFirst();
+                node.restart();
                 letters.writeSecond();
-                new StoredBackupHolds(client).writeSecond();
-                node.kill();
-                zip(
-                        node.dataDirectory(),
-                        Files.createDirectories(Path.of("src/test/resources/level-" + level))
-                                .resolve("ratis-letters.zip"));
+                new StoredBackupHolds(node.client).writeSecond();
+                node.keep("ratis-letters");
             }
-        } finally {
-            cluster.kill();
         }
     }
 
     /** Declarations in a checkpoint and in the log after it, and their backup. */
     @Test
     void writeDeclarations() throws Exception {
-        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("declared"), 1, List.of());
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        try {
-            cluster.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                int level = client.cluster().describe().featureLevel();
-                if (level < 2) {
-                    return;
-                }
-                StoredDeclarations declarations = new StoredDeclarations(level, client);
+        try (FixtureNode node = start()) {
+            if (node.level >= 2) {
+                StoredDeclarations declarations = new StoredDeclarations(node.level, node.client);
                 declarations.writeFirst();
-                node.stop(PATIENCE);
-                cluster.start(PATIENCE);
+                node.restart();
                 declarations.writeSecond();
-                keepWithBackup(node, level, "declared");
+                node.keepWithBackup("declared");
             }
-        } finally {
-            cluster.kill();
         }
     }
 
     @Test
     void writeCopies() throws Exception {
-        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("copies"), 1, List.of());
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        node.setLauncher(List.of(), Map.of("HOLDFAST_LISTEN_MQTT_PORT", String.valueOf(MqttWire.PORT)));
-        try {
-            cluster.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                int level = client.cluster().describe().featureLevel();
-                if (level >= 4) {
-                    new StoredCopies(client, node.host()).write("checkpoint");
-                    node.stop(PATIENCE);
-                    cluster.start(PATIENCE);
-                    new StoredCopies(client, node.host()).write("log");
-                    node.kill();
-                    zip(node.dataDirectory(), Path.of("src/test/resources/level-" + level, "ratis-copies.zip"));
-                }
+        try (FixtureNode node = start(MQTT)) {
+            if (node.level >= 4) {
+                new StoredCopies(node.client, node.host()).write("checkpoint");
+                node.restart();
+                new StoredCopies(node.client, node.host()).write("log");
+                node.keep("ratis-copies");
             }
-        } finally {
-            cluster.kill();
         }
     }
 
     @Test
     void writePreparedRecordsAndLocks() throws Exception {
-        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("prepared"), 1, List.of());
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        node.setLauncher(List.of(), Map.of("HOLDFAST_LISTEN_ROCKETMQ_PORT", String.valueOf(StoredLocks.PORT)));
-        try {
-            cluster.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                int level = client.cluster().describe().featureLevel();
-                if (level >= 4) {
-                    new StoredPrepared(client, "checkpoint").write();
-                    new StoredLocks(node.host(), "checkpoint", 0).write();
-                    node.stop(PATIENCE);
-                    cluster.start(PATIENCE);
-                    new StoredPrepared(client, "log").write();
-                    new StoredLocks(node.host(), "log", 0).write();
-                    keepWithBackup(node, level, "prepared");
-                }
+        try (FixtureNode node = start(Map.of("HOLDFAST_LISTEN_ROCKETMQ_PORT", String.valueOf(StoredLocks.PORT)))) {
+            if (node.level >= 4) {
+                new StoredPrepared(node.client, "checkpoint").write();
+                new StoredLocks(node.host(), "checkpoint", 0).write();
+                node.restart();
+                new StoredPrepared(node.client, "log").write();
+                new StoredLocks(node.host(), "log", 0).write();
+                node.keepWithBackup("prepared");
             }
-        } finally {
-            cluster.kill();
         }
     }
 
     /** Sessions and retained messages in a checkpoint and in the log after it, and their backup. */
     @Test
     void writeSessions() throws Exception {
-        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("sessions"), 1, List.of());
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        node.setLauncher(List.of(), Map.of("HOLDFAST_LISTEN_MQTT_PORT", String.valueOf(MqttWire.PORT)));
-        try {
-            cluster.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                int level = client.cluster().describe().featureLevel();
-                if (level < 2) {
-                    return;
-                }
-                StoredSessions sessions = new StoredSessions(client, node.host());
-                new StoredDeniedSubscription(level, client, node.host()).write();
+        try (FixtureNode node = start(MQTT)) {
+            if (node.level >= 2) {
+                StoredSessions sessions = new StoredSessions(node.client, node.host());
+                new StoredDeniedSubscription(node.level, node.client, node.host()).write();
                 sessions.writeFirst();
-                new StoredSubscriptionPages(level, client, node.host()).write();
-                new StoredFormerHomes(level, client, node.host()).write();
-                node.stop(PATIENCE);
-                cluster.start(PATIENCE);
+                new StoredSubscriptionPages(node.level, node.client, node.host()).write();
+                new StoredFormerHomes(node.level, node.client, node.host()).write();
+                node.restart();
                 sessions.writeSecond();
-                keepWithBackup(node, level, "sessions");
+                node.keepWithBackup("sessions");
             }
-        } finally {
-            cluster.kill();
         }
     }
 
     /** The settings and snapshots of groups, and Pub/Sub's projects, in a checkpoint and in the log after it, and their backup. */
     @Test
     void writeSubscriptions() throws Exception {
-        LocalCluster cluster = LocalCluster.createOnFreePorts(
-                folder.resolve("subscriptions"),
-                1,
-                List.of("push:", "  allowed-hosts: " + StoredGroupSettings.PUSH_HOST));
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        try {
-            cluster.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(node.address());
-                    StoredProjects projects = new StoredProjects(node.address())) {
-                int level = client.cluster().describe().featureLevel();
-                if (level < 2) {
-                    return;
-                }
-                StoredGroupSettings groups = new StoredGroupSettings(client);
+        try (FixtureNode node = start("push:", "  allowed-hosts: " + StoredGroupSettings.PUSH_HOST);
+                StoredProjects projects = new StoredProjects(node.address())) {
+            if (node.level >= 2) {
+                StoredGroupSettings groups = new StoredGroupSettings(node.client);
                 groups.writeFirst();
                 projects.writeFirst();
-                node.stop(PATIENCE);
-                cluster.start(PATIENCE);
+                node.restart();
                 groups.writeSecond();
                 projects.writeSecond();
-                if (level >= 3) {
-                    projects.writeLateAcknowledgement(client);
+                if (node.level >= 3) {
+                    projects.writeLateAcknowledgement(node.client);
                 }
-                keepWithBackup(node, level, "subscriptions");
+                node.keepWithBackup("subscriptions");
             }
-        } finally {
-            cluster.kill();
         }
-    }
-
-    private void keepWithBackup(LocalNode node, int level, String name) throws IOException, InterruptedException {
-        Path fixtures = Path.of("src/test/resources/level-" + level);
-        zip(backUp(node), fixtures.resolve(name + "-backup.zip"));
-        node.kill();
-        zip(node.dataDirectory(), fixtures.resolve("ratis-" + name + ".zip"));
     }
 
     /** What the relay to bound queues has not finished, from level 3 on. */
     @Test
     void writeRelay() throws Exception {
-        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("relay"), 1, List.of());
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        try {
-            cluster.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                int level = client.cluster().describe().featureLevel();
-                if (level >= 3) {
-                    StoredRelay relay = new StoredRelay(client);
-                    relay.writeFirst();
-                    node.stop(PATIENCE);
-                    cluster.start(PATIENCE);
-                    relay.writeSecond();
-                    relay.replaceSubjects();
-                    keepWithBackup(node, level, "relay");
-                }
+        try (FixtureNode node = start()) {
+            if (node.level >= 3) {
+                StoredRelay relay = new StoredRelay(node.client);
+                relay.writeFirst();
+                node.restart();
+                relay.writeSecond();
+                relay.replaceSubjects();
+                node.keepWithBackup("relay");
             }
-        } finally {
-            cluster.kill();
         }
     }
 
@@ -544,31 +376,18 @@ class FixtureWriterTest {
     @ParameterizedTest
     @ValueSource(strings = {"ratis", "shared"})
     void writeRestoredRelayDrains(String engine) throws Exception {
-        LocalCluster cluster =
-                LocalCluster.createOnFreePorts(folder.resolve("restored"), 1, List.of("partitions.engine: " + engine));
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        try {
-            cluster.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                int level = client.cluster().describe().featureLevel();
-                if (level >= 4) {
-                    StoredRelayDrains ended = new StoredRelayDrains(client, "ended");
-                    ended.write();
-                    ended.assertEachArrivesOnce();
-                    ended.assertNothingElseArrives();
-                    runBackup("restore", FixturesTest.unzip(folder, 4, "drains-backup"), node);
-                    if (engine.equals("ratis")) {
-                        node.stop(PATIENCE);
-                    }
-                    node.kill();
-                    zip(
-                            node.dataDirectory(),
-                            Path.of("src/test/resources/level-" + level, engine + "-restored-drains.zip"));
+        try (FixtureNode node = start("partitions.engine: " + engine)) {
+            if (node.level >= 4) {
+                StoredRelayDrains ended = new StoredRelayDrains(node.client, "ended");
+                ended.write();
+                ended.assertEachArrivesOnce();
+                ended.assertNothingElseArrives();
+                node.runBackup("restore", FixturesTest.unzip(folder, 4, "drains-backup"));
+                if (engine.equals("ratis")) {
+                    node.stop();
                 }
+                node.keep(engine + "-restored-drains");
             }
-        } finally {
-            cluster.kill();
         }
     }
 
@@ -580,26 +399,15 @@ class FixtureWriterTest {
     /** A partition that was recovered, from level 3 on. */
     @Test
     void writeRecovery() throws Exception {
-        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve("recovery"), 1, List.of());
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        try {
-            cluster.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                int level = client.cluster().describe().featureLevel();
-                if (level >= 3) {
-                    LocalNode lost = cluster.addOnFreePorts();
-                    cluster.start(PATIENCE);
-                    StoredRecovery recovery = new StoredRecovery(client);
-                    recovery.writeBeforeTheLoss();
-                    lost.kill();
-                    recovery.recover();
-                    node.kill();
-                    zip(node.dataDirectory(), Path.of("src/test/resources/level-" + level, "ratis-recovery.zip"));
-                }
+        try (FixtureNode node = start()) {
+            if (node.level >= 3) {
+                LocalNode lost = node.addPeer();
+                StoredRecovery recovery = new StoredRecovery(node.client);
+                recovery.writeBeforeTheLoss();
+                lost.kill();
+                recovery.recover();
+                node.keep("ratis-recovery");
             }
-        } finally {
-            cluster.kill();
         }
     }
 
@@ -620,87 +428,25 @@ class FixtureWriterTest {
         if (end.equals("loops")) {
             settings.add("  loops: 2");
         }
-        LocalCluster cluster = LocalCluster.createOnFreePorts(folder.resolve(name), 1, settings);
-        cluster.setClassPath(classPath);
-        LocalNode node = cluster.node(1);
-        node.setLauncher(List.of(), Map.of("HOLDFAST_LISTEN_KAFKA_PORT", "9092"));
-        try {
-            cluster.start(PATIENCE);
-            try (HoldfastClient client = HoldfastClient.connect(node.address())) {
-                int level = client.cluster().describe().featureLevel();
-                if (end.equals("moved") && level < 2) {
-                    return;
-                }
-                StoredState state = new StoredState(level, client, node.host() + ":9092");
-                state.write();
-                Path fixtures = Path.of("src/test/resources/level-" + level);
-                if (name.equals("ratis-stopped")) {
-                    zip(backUp(node), fixtures.resolve("backup.zip"));
-                }
-                if (end.equals("moved")) {
-                    state.moveTo(Engine.SHARED);
-                }
-                if (level >= 2) {
-                    state.transactions().assertOpen();
-                }
-                if (end.equals("stopped")) {
-                    node.stop(PATIENCE);
-                }
-                node.kill();
-                zip(node.dataDirectory(), fixtures.resolve(name + ".zip"));
+        try (FixtureNode node = start(Map.of("HOLDFAST_LISTEN_KAFKA_PORT", "9092"), settings.toArray(String[]::new))) {
+            if (end.equals("moved") && node.level < 2) {
+                return;
             }
-        } finally {
-            cluster.kill();
-        }
-    }
-
-    private Path backUp(LocalNode node) throws IOException, InterruptedException {
-        Path backup = folder.resolve("backup");
-        runBackup("create", backup, node);
-        return backup;
-    }
-
-    private void runBackup(String action, Path backup, LocalNode node) throws IOException, InterruptedException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process command = new ProcessBuilder(
-                        java,
-                        "-cp",
-                        classPath,
-                        Main.class.getName(),
-                        "backup",
-                        action,
-                        backup.toString(),
-                        "-a",
-                        node.address())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("backup.log").toFile())
-                .start();
-        if (command.waitFor() != 0) {
-            throw new IOException(Files.readString(folder.resolve("backup.log")));
-        }
-    }
-
-    /** Leaves out native libraries, and the text logs of RocksDB, which describe the machine. */
-    private static void zip(Path tree, Path archive) throws IOException {
-        Files.createDirectories(archive.getParent());
-        try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(archive));
-                Stream<Path> files = Files.walk(tree)) {
-            for (Path file : files.sorted().skip(1).toList()) {
-                String name = tree.relativize(file).toString();
-                if (Files.isDirectory(file)) {
-                    out.putNextEntry(entry(name + "/"));
-                } else if (!name.matches("state/LOG.*|.*\\.so")) {
-                    out.putNextEntry(entry(name));
-                    Files.copy(file, out);
-                }
+            StoredState state = new StoredState(node.level, node.client, node.host() + ":9092");
+            state.write();
+            if (name.equals("ratis-stopped")) {
+                node.keepBackup("backup");
             }
+            if (end.equals("moved")) {
+                state.moveTo(Engine.SHARED);
+            }
+            if (node.level >= 2) {
+                state.transactions().assertOpen();
+            }
+            if (end.equals("stopped")) {
+                node.stop();
+            }
+            node.keep(name);
         }
-    }
-
-    /** Its time is the date of the fixture. The format has no time zone. */
-    private static ZipEntry entry(String name) {
-        ZipEntry entry = new ZipEntry(name);
-        entry.setTimeLocal(LocalDateTime.now(ZoneOffset.UTC));
-        return entry;
     }
 }
