@@ -105,21 +105,34 @@ public final class PeerWatch implements Closeable {
     private void ping() {
         watched.forEach((node, address) -> {
             channels.retryNow(address);
-            channels.ask(address, PING_MS, stub -> stub.hello(greeting(node))).whenComplete((answer, failure) -> {
-                if (failure == null) {
+            greet(node, address).thenAccept(answers -> {
+                if (!answers && watched.containsKey(node)) {
+                    state.setDown(node, true);
+                    state.disks().reported(node, null);
+                }
+            });
+        });
+    }
+
+    /** Notes what the node says of itself. Completes with whether it has answered as this member of the cluster. */
+    private CompletableFuture<Boolean> greet(int node, String address) {
+        return channels.ask(address, PING_MS, stub -> stub.hello(greeting(node)))
+                .handle((answer, failure) -> {
+                    if (failure != null) {
+                        return false;
+                    }
                     ClusterFormation.checkNotSuperseded(state.clusterId(), answer, onRemoved);
-                }
-                boolean answers = failure == null
-                        && answer.getNode().getNodeId() == node
-                        && answer.getFormation().getClusterId().equals(state.clusterId());
-                if (answers && answer.getRemoved()) {
-                    onRemoved.accept(NodeRegistration.REMOVED);
-                }
-                if (watched.containsKey(node)) {
-                    state.setDown(node, !answers);
-                    state.disks().reported(node, answers && answer.hasDisk() ? answer.getDisk() : null);
-                    deposeIfSick(node);
-                    if (answers) {
+                    if (answer.getNode().getNodeId() != node
+                            || !answer.getFormation().getClusterId().equals(state.clusterId())) {
+                        return false;
+                    }
+                    if (answer.getRemoved()) {
+                        onRemoved.accept(NodeRegistration.REMOVED);
+                    }
+                    if (watched.containsKey(node)) {
+                        state.setDown(node, false);
+                        state.disks().reported(node, answer.hasDisk() ? answer.getDisk() : null);
+                        deposeIfSick(node);
                         state.processes().answered(node, answer.getProcess());
                         state.setGatewayAddresses(node, answer.getGatewayAddressesMap());
                         state.damaged()
@@ -128,9 +141,8 @@ public final class PeerWatch implements Closeable {
                                         groups(answer.getDamagedGroupIdsList()),
                                         groups(answer.getStoppedGroupIdsList()));
                     }
-                }
-            });
-        });
+                    return true;
+                });
     }
 
     private void deposeIfSick(int node) {
@@ -195,6 +207,7 @@ public final class PeerWatch implements Closeable {
         }
         if (now == ConnectivityState.READY) {
             state.setDown(node, false);
+            greet(node, address); // until it answers, routes lack its gateways, and its end would prove nothing
         }
         if (before == ConnectivityState.READY && now != ConnectivityState.READY) {
             lookUpAndCheck(node, address);
