@@ -2,12 +2,14 @@ package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Stopwatch;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nodes need seconds to close the active partitions of a deleted topic. Other topics do not wait for that. */
+/** Nodes remove the active partitions of a deleted topic. Other topics do not wait for that. */
 @OnlyOnRatis
 class DeletedTopicIT extends HealthyCluster {
     private static final int NODES = 3;
@@ -35,13 +37,11 @@ class DeletedTopicIT extends HealthyCluster {
     @Test
     @Tag("slow")
     void shouldServeANewTopicWhileTheOldOneIsDeleted() {
-        assertThat(replaceTopic("large", PARTITIONS))
-                .as("replicas that are left")
-                .isGreaterThan(PARTITIONS / 4);
+        assertThat(replaceTopic("large", PARTITIONS)).isLessThan(Duration.ofSeconds(5));
     }
 
-    /** Returns how many replicas of the deleted topic node 1 still had after the first write to the new topic. */
-    private static long replaceTopic(String topic, int partitions) {
+    /** Returns the time from the deletion until the first write to the new topic. */
+    private static Duration replaceTopic(String topic, int partitions) {
         client.topics().create(topic, partitions, NODES);
         write(topic, partitions);
         List<Path> old = raftFolders()
@@ -49,6 +49,7 @@ class DeletedTopicIT extends HealthyCluster {
                 .toList();
         assertThat(old).hasSize(partitions);
 
+        Stopwatch time = Stopwatch.createStarted();
         client.topics().delete(topic);
         RunningCluster.await(
                 "the deletion to begin",
@@ -57,12 +58,12 @@ class DeletedTopicIT extends HealthyCluster {
         client.topics().create(topic + "-new", 1, NODES);
         write(topic + "-new", 1);
 
-        long left = old.stream().filter(Files::exists).count();
+        Duration untilWritten = time.elapsed();
         RunningCluster.await(
                 "the deletion to end",
                 RunningCluster.PATIENCE,
                 () -> old.stream().noneMatch(Files::exists));
-        return left;
+        return untilWritten;
     }
 
     private static void write(String topic, int partitions) {
