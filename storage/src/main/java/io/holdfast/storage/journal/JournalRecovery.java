@@ -27,6 +27,8 @@ final class JournalRecovery {
     private final JournalBatches reader = new JournalBatches();
     private final List<String> findings = new ArrayList<>();
     private final Set<JournalFile> damaged = new LinkedHashSet<>();
+    /** The batch that the ends follow. No later batch may get its sequence, even if all files are lost: the ends would pass for its own. */
+    private final long endsSequence;
     /** Null if there are none, or they are replayed. */
     private @Nullable ByteBuffer ends;
     /** Sequence of the next batch. */
@@ -43,10 +45,10 @@ final class JournalRecovery {
         this.folder = folder;
         this.files = files;
         this.logs = logs;
+        endsSequence = ends == null ? FlushedMark.NONE : Batch.sequenceAt(ends, 0);
         // The newest file begins with the same facts, and the sequences of older ones change in a rewrite.
-        boolean isNewer = ends != null
-                && !files.isEmpty()
-                && Batch.sequenceAt(ends, 0) >= files.lastEntry().getValue().firstSequence();
+        boolean isNewer =
+                !files.isEmpty() && endsSequence >= files.lastEntry().getValue().firstSequence();
         this.ends = isNewer ? ends : null;
     }
 
@@ -56,7 +58,7 @@ final class JournalRecovery {
      * @param mark sequence of a batch that must exist
      */
     Result run(OptionalLong mark) throws IOException {
-        long flushedEnd = Math.max(mark.orElse(FlushedMark.NONE), endsSequence()) + 1;
+        long flushedEnd = Math.max(mark.orElse(FlushedMark.NONE), endsSequence) + 1;
         next = files.isEmpty() ? 0 : files.firstEntry().getValue().firstSequence();
         for (JournalFile file : files.values()) {
             var following = files.higherEntry(file.number());
@@ -129,7 +131,7 @@ final class JournalRecovery {
     private void lose(long until, String description) {
         findings.add(description);
         logs.lost(description);
-        boolean isLostAfterEnds = endsSequence() < until - 1;
+        boolean isLostAfterEnds = ends == null || endsSequence < until - 1;
         replayEndsBefore(until);
         if (isLostAfterEnds) {
             logs.lost(description);
@@ -138,16 +140,12 @@ final class JournalRecovery {
     }
 
     private void replayEndsBefore(long sequence) {
-        if (ends != null && endsSequence() < sequence) {
+        if (ends != null && endsSequence < sequence) {
             if (!findings.isEmpty()) {
                 logs.replayEnds(ends);
             }
             ends = null;
         }
-    }
-
-    private long endsSequence() {
-        return ends == null ? FlushedMark.NONE : Batch.sequenceAt(ends, 0);
     }
 
     private void writeAgain(JournalFile file, long position) throws IOException {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * keeps its intact entries, while files are dropped and rewritten, until it is deleted or gets copies of the lost ones.
  */
 class JournalDamageSimulationTest {
-    private static final long[] SEEDS = Seeds.many(40, 726, 757);
+    private static final long[] SEEDS = Seeds.many(40, 726, 757, 324_574_797);
 
     @TempDir
     Path root;
