@@ -1,5 +1,6 @@
 # Functions of the scripts in this folder. Builds Holdfast, and finds the class path of the loads.
 set -eu
+unset CDPATH # with it, cd prints its folder
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(dirname "$here")
 work=${BENCH_WORK:-$here/target/work}

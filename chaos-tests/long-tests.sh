@@ -8,6 +8,7 @@
 # Results and logs are in a folder of chaos-runs. They count only for the same commit with the same uncommitted changes.
 # The variable SOURCES names the folder with the sources of public suites. Default: chaos-runs/sources.
 set -eu
+unset CDPATH # with it, cd prints its folder
 root=$(cd "$(dirname "$0")/.." && pwd)
 sources=${SOURCES:-$root/chaos-runs/sources}
 case $sources in /*) ;; *) sources=$PWD/$sources ;; esac

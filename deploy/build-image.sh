@@ -5,6 +5,7 @@
 # can be pulled. Otherwise the script makes a base image from the JDK of this machine (jlink), the libraries that it needs, and
 # busybox (apt-get install busybox-static).
 set -eu
+unset CDPATH # with it, cd prints its folder
 image=${1:-holdfast/node:local}
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/.."

@@ -7,6 +7,7 @@
 # Takes under a minute. With Java 25 and newer, it takes about three minutes, and 2 GB of memory and disk, and runs three nodes on loopback, on
 # the ports from PORT (17400) to PORT+26.
 set -eu
+unset CDPATH # with it, cd prints its folder
 home=$(cd "$(dirname "$0")" && pwd)
 port=${PORT:-17400}
 work=$(mktemp -d)

@@ -2,6 +2,7 @@
 # Checks the files that build-release.sh has made. Unpacks the archive and the Debian package of this machine outside the checkout,
 # and runs the quickstart of each. For Linux with dpkg.
 set -eu
+unset CDPATH # with it, cd prints its folder
 release=$(cd "$(dirname "$0")/../target/release" && pwd)
 (cd "$release" && shasum -a 256 --check --quiet SHA256SUMS)
 

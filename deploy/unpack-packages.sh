@@ -2,6 +2,7 @@
 # Unpacks the packages for Python, Node.js and Go of a commit into FOLDER/client, and generates their stubs. It needs no network,
 # because it uses the tools and libraries of this checkout: run .ci/install first.
 set -eu
+unset CDPATH # with it, cd prints its folder
 commit=${1:?usage: deploy/unpack-packages.sh COMMIT FOLDER}
 mkdir -p "${2:?usage: deploy/unpack-packages.sh COMMIT FOLDER}"
 out=$(cd "$2" && pwd)

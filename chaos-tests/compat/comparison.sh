@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Libraries, a network namespace and a server in it, for scripts that run on Holdfast or on the original server.
 # The folder of such a script has the name of the original. Its servers.sh defines start_original.
+unset CDPATH # with it, cd prints its folder
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../../.." && pwd)
 holdfast=${HOLDFAST:-$root/holdfast}

@@ -3,6 +3,7 @@
 #   client/go/debian-go.sh build -o driver holdfast.invalid/client/internal/driver
 #   client/go/debian-go.sh run ./examples/go/orders
 set -eu
+unset CDPATH # with it, cd prints its folder
 module=$(cd "$(dirname "$0")" && pwd)
 path=$(dirname "$module")/target/gopath
 mkdir -p "$path/src/holdfast.invalid"

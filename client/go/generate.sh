@@ -1,6 +1,7 @@
 #!/bin/sh
 # Generates the package holdfastv1, here or in another folder. Needs protoc, protoc-gen-go and protoc-gen-go-grpc.
 set -eu
+unset CDPATH # with it, cd prints its folder
 out=$(cd "${1:-$(dirname "$0")}" && pwd)
 cd "$(dirname "$0")/../.."
 

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Writes holdfast-go-VERSION.tar.gz into a folder: the module with its stubs, in the folder holdfast-go. Needs what generate.sh needs.
 set -eu
+unset CDPATH # with it, cd prints its folder
 mkdir -p "${1:?usage: pack.sh OUT_FOLDER}"
 out=$(cd "$1" && pwd)
 cd "$(dirname "$0")"

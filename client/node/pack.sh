@@ -1,6 +1,7 @@
 #!/bin/sh
 # Writes holdfast-client-VERSION.tgz into a folder. Needs Node.js and npm.
 set -eu
+unset CDPATH # with it, cd prints its folder
 mkdir -p "${1:?usage: pack.sh OUT_FOLDER}"
 out=$(cd "$1" && pwd)
 cd "$(dirname "$0")"

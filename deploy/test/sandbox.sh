@@ -1,6 +1,7 @@
 # Part of the tests in this folder: a temporary working folder, a network namespace without a route to the outside, and their removal.
 # For Linux, as root.
 # shellcheck shell=sh
+unset CDPATH # with it, cd prints its folder
 root=$(cd "$(dirname "$0")/../.." && pwd)
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/holdfast
 network=holdfast-test-$$

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Generates the Python stubs of the public API into a folder.
 set -eu
+unset CDPATH # with it, cd prints its folder
 protos=$(cd "$(dirname "$0")/../../proto/src/main/protobuf" && pwd)
 mkdir -p "$1"
 # Without the options for HTTP: the stubs would import a package that Debian does not have.

@@ -8,6 +8,7 @@
 #
 # Needs Debian's packages golang-go and golang-uber-goleak-dev. The logs of the tests are in the folder holdfast-tests of the source.
 set -eu
+unset CDPATH # with it, cd prints its folder
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../../.." && pwd)
 source=$(cd "${1:?the folder of amqp091-go\'s source}" && pwd)

@@ -8,6 +8,7 @@
 # Needs a C and a C++ compiler, make, and the headers of OpenSSL and zlib. The first run builds the tests, which takes minutes.
 # The logs of the tests are in the folder holdfast-tests of the source.
 set -eu
+unset CDPATH # with it, cd prints its folder
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../../.." && pwd)
 source=$(cd "${1:?the folder of librdkafka\'s source}" && pwd)

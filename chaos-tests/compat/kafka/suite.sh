@@ -8,6 +8,7 @@
 #
 # The first run downloads 150 MB of Kafka. The reasons of failures, and the logs of the nodes, are in chaos-tests/compat/kafka/suite/target/logs.
 set -eu
+unset CDPATH # with it, cd prints its folder
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../../.." && pwd)
 suites=$here/suite

@@ -9,6 +9,7 @@
 # Needs Python 3. Some tests measure seconds, so use an idle machine. mqtt_suite.py says how the tests are adapted. Their logs are in the
 # folder holdfast-tests of the source.
 set -eu
+unset CDPATH # with it, cd prints its folder
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../../.." && pwd)
 source=$(cd "${1:?the folder of Mosquitto\'s source}" && pwd)

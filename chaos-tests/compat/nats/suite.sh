@@ -8,6 +8,7 @@
 #
 # The reasons of failures, and the logs of the nodes, are in chaos-tests/compat/nats/suite/target/suite.log.
 set -eu
+unset CDPATH # with it, cd prints its folder
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../../.." && pwd)
 suite=$here/suite

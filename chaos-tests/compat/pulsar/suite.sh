@@ -8,6 +8,7 @@
 #
 # Needs what programs.sh needs, with its variable PULSAR_PYTHON. The logs are in the folder target.
 set -eu
+unset CDPATH # with it, cd prints its folder
 # shellcheck source=servers.sh
 . "$(dirname "$0")/servers.sh"
 tests=$(cd "${1:?the folder of pulsar-client-python}/tests" && pwd)

@@ -8,6 +8,7 @@
 #
 # Needs iproute2, and root for a network namespace. The logs are in the folder target. The variable HOLDFAST names another launcher.
 set -eu
+unset CDPATH # with it, cd prints its folder
 # shellcheck source=servers.sh
 . "$(dirname "$0")/servers.sh"
 source=$(cd "${1:?the folder of rocketmq-e2e}/java" && pwd)

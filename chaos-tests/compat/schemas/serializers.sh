@@ -8,6 +8,7 @@
 # Needs npm, and Debian's packages protobuf-compiler and libprotobuf-dev. The clients contain SDKs of cloud providers, so they run in a
 # network namespace that has only loopback. That needs root. The variable HOLDFAST names another launcher.
 set -eu
+unset CDPATH # with it, cd prints its folder
 here=$(cd "$(dirname "$0")" && pwd)
 holdfast=${HOLDFAST:-$here/../../../holdfast}
 python=${PYTHON:-python3}

@@ -8,6 +8,7 @@
 #
 # Some tests allow 1 s for a new queue, so use an idle machine. The logs are in the folder holdfast-tests of the source.
 set -euf
+unset CDPATH # with it, cd prints its folder
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../../.." && pwd)
 source=$(cd "${1:?the folder of ruby-stomp\'s source}" && pwd)

@@ -44,7 +44,8 @@ class LauncherTest {
 
     private Path launch(String arguments, Map<String, String> environment) throws Exception {
         Path seen = Files.createTempDirectory(home, "seen");
-        ProcessBuilder shell = new ProcessBuilder("sh", "-c", "exec sh " + home.resolve("holdfast") + " " + arguments);
+        ProcessBuilder shell = new ProcessBuilder("sh", "-c", "exec sh " + home.getFileName() + "/holdfast " + arguments)
+                .directory(home.getParent().toFile());
         shell.environment().keySet().removeIf(name -> name.contains("JAVA_"));
         shell.environment().putAll(environment);
         shell.environment().put("JAVA_HOME", home.resolve("java").toString());
@@ -85,6 +86,15 @@ class LauncherTest {
 
         assertThat(Files.readAllLines(seen.resolve("arguments")))
                 .containsSequence("-cp", home.resolve("lib/own.jar") + ":/my jars/*:/login.jar");
+    }
+
+    @Test
+    void shouldFindItsJarsIfTheShellSearchesForFolders() throws Exception {
+        Files.createFile(home.resolve("lib/own.jar"));
+        Path seen = run("", Map.of("CDPATH", "."));
+
+        assertThat(Files.readAllLines(seen.resolve("arguments")))
+                .containsSequence("-cp", home.resolve("lib/own.jar").toString());
     }
 
     @Test
