@@ -44,7 +44,8 @@ class LauncherTest {
 
     private Path launch(String arguments, Map<String, String> environment) throws Exception {
         Path seen = Files.createTempDirectory(home, "seen");
-        ProcessBuilder shell = new ProcessBuilder("sh", "-c", "exec sh " + home.getFileName() + "/holdfast " + arguments)
+        ProcessBuilder shell = new ProcessBuilder(
+                        "sh", "-c", "exec sh " + home.getFileName() + "/holdfast " + arguments)
                 .directory(home.getParent().toFile());
         shell.environment().keySet().removeIf(name -> name.contains("JAVA_"));
         shell.environment().putAll(environment);
