@@ -77,7 +77,7 @@ final class ConsumerGroupPart implements Part {
                     long next = Math.max(one.committed(), one.logStartOffset());
                     view.put(
                             "offset of " + group.name() + " in " + one.partition(),
-                            View.withoutSkip(next) + " " + one.metadata());
+                            site.withoutSkip(one.partition(), next) + " " + one.metadata());
                 }
             }
         }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.chaos.workload.RocketMqSocket;
 import io.holdfast.chaos.workload.RocketMqSocket.Request;
 import io.holdfast.chaos.workload.RocketMqSocket.Response;
+import io.holdfast.client.TopicPartition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -113,7 +114,8 @@ final class RocketMqPart implements Part {
             return;
         }
         try (RocketMqSocket socket = connect(copy)) {
-            assertThat(View.withoutSkip(socket.committed(JOBS, WORKERS, 0))).isEqualTo(2L * retries.size());
+            assertThat(copy.withoutSkip(TopicPartition.of(JOBS, 0), socket.committed(JOBS, WORKERS, 0)))
+                    .isEqualTo(2L * retries.size());
             assertThat(bodies(socket, "%DLQ%" + WORKERS)).isEqualTo(deadLetters);
             await(
                     "the retries",

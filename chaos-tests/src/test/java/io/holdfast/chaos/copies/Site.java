@@ -20,6 +20,7 @@ import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.RecordPosition;
 import io.holdfast.client.Topic;
+import io.holdfast.client.TopicPartition;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.record.Compression;
 import io.holdfast.record.RecordHeader;
@@ -42,6 +43,9 @@ final class Site implements AutoCloseable {
 
     /** The node of the clients that know only one. */
     static final int ENTRY_NODE = 1;
+
+    /** A recovery leaves at least this many offsets unused. */
+    private static final long SKIP = 1_000_000_000;
 
     private final EmbeddedCluster cluster;
     private final HoldfastClient client;
@@ -82,6 +86,17 @@ final class Site implements AutoCloseable {
 
     int execute(String line) {
         return Main.execute((line + " -a " + address()).split(" "));
+    }
+
+    /** For an offset that can be the end of a partition. A survivor also skips the offsets of its last duplicates and refused records. */
+    long withoutSkip(TopicPartition partition, long offset) {
+        if (offset < SKIP) {
+            return offset;
+        }
+        List<Long> bounds = client.backups().skippedOffsets(List.of(partition)).get(0);
+        long skipped = bounds.get(bounds.size() - 1) - bounds.get(bounds.size() - 2);
+        assertThat(skipped).as("the skipped offsets of %s", partition).isGreaterThanOrEqualTo(SKIP);
+        return offset - skipped;
     }
 
     List<Topic> commonTopics() {

@@ -4,6 +4,7 @@ import io.holdfast.client.GroupSnapshot;
 import io.holdfast.client.QueueGroup;
 import io.holdfast.client.SnapshotAdmin;
 import io.holdfast.client.SnapshotConfig;
+import io.holdfast.client.TopicPartition;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,9 @@ final class SnapshotPart implements Part {
             view.putAll(
                     "floors of " + one.name(),
                     site.client().snapshots().describe(one.name()).partitions().stream()
-                            .map(part -> part.partition() + ": " + View.withoutSkip(part.floor())));
+                            .map(part -> part.partition() + ": "
+                                    + site.withoutSkip(
+                                            TopicPartition.of(one.topic(), part.partition()), part.floor())));
         }
     }
 }

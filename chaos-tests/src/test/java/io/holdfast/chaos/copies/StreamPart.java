@@ -11,6 +11,7 @@ import io.holdfast.client.StreamState;
 import io.holdfast.client.Streams;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.client.TopicPartition;
 import io.holdfast.client.grpc.GrpcErrors;
 import io.holdfast.client.grpc.RecordMessages;
 import io.holdfast.record.Compression;
@@ -148,8 +149,8 @@ final class StreamPart implements Part {
                             state.records(),
                             state.bytes(),
                             state.subjects(),
-                            View.withoutSkip(state.firstOffset()),
-                            View.withoutSkip(state.endOffset())));
+                            site.withoutSkip(TopicPartition.of(name, 0), state.firstOffset()),
+                            site.withoutSkip(TopicPartition.of(name, 0), state.endOffset())));
             view.putAll(
                     "last offsets of " + name,
                     IntStream.range(0, 3)

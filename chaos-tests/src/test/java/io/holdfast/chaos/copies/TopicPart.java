@@ -110,9 +110,11 @@ final class TopicPart implements Part {
             String name = topic.name();
             view.put("settings of " + name, topic.config() + ", dead letters: " + topic.deadLetters());
             view.putAll("keys of " + name, topics.partitions(name).stream().map(PartitionDescription::keys));
+            List<Long> ends = topics.offsets(name, Position.latest());
             view.putAll(
                     "ends of " + name,
-                    topics.offsets(name, Position.latest()).stream().map(View::withoutSkip));
+                    IntStream.range(0, ends.size())
+                            .mapToObj(i -> site.withoutSkip(TopicPartition.of(name, i), ends.get(i))));
             view.putAll("records of " + name, lasting(site, topic).stream().map(TopicPart::text));
         }
     }

@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What clients see of a cluster, as facts with names. */
 final class View {
-    /** A recovery leaves this many offsets unused. */
-    private static final long SKIP = 1_000_000_000;
-
     private final Map<String, List<String>> facts = new TreeMap<>();
 
     private final Set<String> minimal = new HashSet<>();
@@ -32,11 +29,6 @@ final class View {
     void putAtLeast(String name, Stream<?> items) {
         putAll(name, items);
         minimal.add(name);
-    }
-
-    /** For an offset that can be the end of a partition. */
-    static long withoutSkip(long offset) {
-        return offset % SKIP;
     }
 
     /** Empty if both are equal. */
