@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.holdfast</groupId>
   <artifactId>holdfast-parent</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Holdfast</name>
   <description>One topic that is a replicated log, a work queue and pub/sub at once.</description>
