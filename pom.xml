@@ -29,7 +29,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <!-- 3.3.1 stores the first members of a group in a new file, and refuses to open the group with other members. -->
@@ -467,7 +467,7 @@
               <configuration>
                 <rules>
                   <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
-                  <requireJavaVersion><version>[17,)</version></requireJavaVersion>
+                  <requireJavaVersion><version>[25,)</version></requireJavaVersion>
                   <dependencyConvergence/>
                   <requireUpperBoundDeps/>
                   <banDuplicatePomDependencyVersions/>
@@ -601,12 +601,6 @@
           <executions><execution><goals><goal>jar</goal></goals></execution></executions>
         </plugin>
       </plugins></build>
-    </profile>
-    <!-- Newer versions of Error Prone need JDK 21. -->
-    <profile>
-      <id>jdk-17</id>
-      <activation><jdk>[17,21)</jdk></activation>
-      <properties><errorprone.version>2.42.0</errorprone.version></properties>
     </profile>
     <!-- Error Prone on main code and tests, also with the checks that only warn. -->
     <profile>
