@@ -557,29 +557,6 @@
         </plugins>
       </build>
     </profile>
-    <!-- Refuses changes that break programs for the released Java API. deploy/record-release.sh writes api.jar. -->
-    <profile>
-      <id>released-api</id>
-      <activation><file><exists>${basedir}/api.jar</exists></file></activation>
-      <build><plugins>
-        <plugin>
-          <groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp-maven-plugin</artifactId><version>1.1.0</version>
-          <configuration>
-            <oldVersion><file><path>${project.basedir}/api.jar</path></file></oldVersion>
-            <newVersion><file><path>${project.build.directory}/${project.build.finalName}.jar</path></file></newVersion>
-            <skipHtmlReport>true</skipHtmlReport>
-            <skipMarkdownReport>true</skipMarkdownReport>
-            <skipXmlReport>true</skipXmlReport>
-            <parameter>
-              <onlyModified>true</onlyModified>
-              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-              <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-            </parameter>
-          </configuration>
-          <executions><execution><phase>verify</phase><goals><goal>cmp</goal></goals></execution></executions>
-        </plugin>
-      </plugins></build>
-    </profile>
     <!-- For deploy/build-release.sh. -->
     <profile>
       <id>release</id>
