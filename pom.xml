@@ -32,8 +32,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
-    <!-- 3.3.1 stores the first members of a group in a new file, and refuses to open the group with other members. -->
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <grpc.version>1.86.0</grpc.version>
     <protobuf.version>4.37.1</protobuf.version>
     <!-- The published executables can lag behind the jars. Their files for Linux on x86_64 and aarch64 must resolve. -->

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.ratis;
 
+import io.holdfast.consensus.ratis.files.RaftFolder;
 import java.io.File;
 import java.lang.reflect.Field;
 import java.util.Set;
@@ -30,7 +31,7 @@ final class DeleteOnExitList {
             synchronized (PATHS.getDeclaringClass()) {
                 try {
                     if (PATHS.get(null) instanceof Set<?> paths) { // null during the exit
-                        paths.remove(new File(folder, "in_use.lock").getPath());
+                        paths.remove(RaftFolder.lockIn(folder.toPath()).toString());
                     }
                 } catch (IllegalAccessException e) {
                     throw new IllegalStateException(e);

@@ -61,19 +61,6 @@ public final class DivisionInternals {
                 .set(Timestamp.currentTime().addTimeMs(CENTURY_MS));
     }
 
-    /**
-     * Ratis creates a thread group each time that a replica opens, and Java 17 never frees it. The replica gets that of its server instead.
-     * Call it before the replica has threads.
-     */
-    @SuppressWarnings("removal") // from Java 19 on, destroy() has no effect and is not needed
-    static void shareThreadGroup(RaftServer.Division division) {
-        ThreadGroup own = division.getThreadGroup();
-        RatisMember.DIVISION_THREAD_GROUP.set(division, own.getParent());
-        if (Runtime.version().feature() < 19) {
-            own.destroy();
-        }
-    }
-
     /** Lets the thread that applies entries sleep until it has work that no {@link LoopTurn} does. */
     public static void stopPolling(RaftServer.Division division) {
         Object updater = updater(division);

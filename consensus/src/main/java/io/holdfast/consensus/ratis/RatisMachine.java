@@ -6,6 +6,7 @@ import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.ratis.files.KnownMembers;
 import io.holdfast.consensus.ratis.files.KnownVote;
 import io.holdfast.consensus.ratis.files.LogMark;
+import io.holdfast.consensus.ratis.files.RaftFolder;
 import io.holdfast.storage.log.DamagedLogException;
 import io.holdfast.storage.log.PayloadGoneException;
 import java.io.IOException;
@@ -107,21 +108,20 @@ public final class RatisMachine extends BaseStateMachine {
         super.initialize(raftServer, raftGroupId, storage);
         files = storage;
         DeleteOnExitList.removeLockOf(storage.getStorageDir().getRoot());
-        RaftServer.Division division = raftServer.getDivision(raftGroupId);
-        DivisionInternals.shareThreadGroup(division);
-        pastTerms = new PastTerms(division);
+        pastTerms = new PastTerms(raftServer.getDivision(raftGroupId));
         open(raftServer, storage);
     }
 
     /** If a group fails to start, Ratis closes neither this machine nor its storage, whose lock would refuse the next attempt. */
-    public void closeAfter(IOException failedStart) {
-        RaftStorage storage = files;
-        if (storage != null) {
-            try (storage) {
+    public void closeAfter(IOException failedStart, Path folder) {
+        try (RaftStorage storage = files) {
+            if (storage == null) {
+                RaftFolder.unlock(folder);
+            } else {
                 close();
-            } catch (IOException closing) {
-                failedStart.addSuppressed(closing);
             }
+        } catch (IOException closing) {
+            failedStart.addSuppressed(closing);
         }
     }
 

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 public enum RatisMember {
     LOG_EVICTION("server.raftlog.segmented.SegmentedRaftLog", field("cacheEviction")),
     DIVISION_EXECUTOR("server.impl.RaftServerImpl", field("serverExecutor")),
-    DIVISION_THREAD_GROUP("server.impl.RaftServerImpl", field("threadGroup")),
     DIVISION_ROLE("server.impl.RaftServerImpl", field("role")),
     DIVISION_STATE("server.impl.RaftServerImpl", field("state")),
     DIVISION_TRANSACTION(

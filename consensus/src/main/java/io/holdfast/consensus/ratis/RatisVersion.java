@@ -9,7 +9,7 @@ import java.util.Properties;
 
 /** The one version of Ratis that nodes run on. In another, a {@link RatisMember} can keep its name and change its meaning. */
 final class RatisVersion {
-    static final String SUPPORTED = "3.3.0";
+    static final String SUPPORTED = "3.3.1";
 
     private static final List<String> ARTIFACTS =
             List.of("ratis-common", "ratis-proto", "ratis-server", "ratis-server-api");

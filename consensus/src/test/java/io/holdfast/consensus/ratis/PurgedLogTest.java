@@ -1,5 +1,7 @@
 package io.holdfast.consensus.ratis;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.holdfast.consensus.raft.Forgetful;
 import io.holdfast.consensus.ratis.host.RaftSettings;
 import java.io.IOException;
@@ -40,6 +42,23 @@ class PurgedLogTest {
             propose(trio, KEPT);
             RaftTrio.get(trio.leader().checkpoint());
             RaftTrio.await(() -> logStart() == end + 1);
+
+            trio.openAgain(1);
+
+            RaftTrio.await(() -> trio.replica(1).appliedIndex() >= trio.leader().appliedIndex());
+        }
+    }
+
+    /** Ratis assumes that each follower has a checkpoint of entry 0. */
+    @Test
+    void itCatchesUpWithOnlyTheFirstEntry() throws Exception {
+        try (RaftTrio trio = new RaftTrio(folder, RaftTrio.settings(ELECTION_TIMEOUT, ENTRY_BYTES, KEPT), 3)) {
+            RaftTrio.await(() -> trio.replica(1).logEnd().equals(trio.leader().logEnd()));
+            assertThat(trio.leader().logEnd().index()).isZero();
+            trio.hibernate(1);
+            propose(trio, KEPT);
+            RaftTrio.get(trio.leader().checkpoint());
+            RaftTrio.await(() -> logStart() == 1);
 
             trio.openAgain(1);
 

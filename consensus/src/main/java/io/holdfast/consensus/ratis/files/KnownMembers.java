@@ -11,8 +11,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 
 /**
  * Keeps a checksum of {@code raft-meta.conf}, the file in which Ratis stores the members of a group after each change. Ratis itself stores
- * no checksum. If it cannot parse the file, it uses the group's original members, and could then count votes of nodes that are no longer
- * members.
+ * no checksum. After a flipped bit, or without the file, it could count votes of nodes that are not members.
  *
  * <p>The checksum is stored after the file, together with the Raft index of the change. The file can therefore belong to a later change
  * than the checksum. It can also belong to an earlier one: after a start, Ratis stores each change after the checkpoint again.
@@ -43,19 +42,27 @@ public final class KnownMembers {
      */
     public static void check(Path group, long checkpointIndex) throws IOException {
         Path current = group.resolve("current");
+        Path file = current.resolve(FILE);
         String copy = copyIn(current).read();
+        boolean exists = Files.exists(file);
+        byte[] bytes = exists ? ReadErrors.readAll(file) : new byte[0];
+        long stored = indexOf(bytes);
         if (copy == null) { // the group is new, or was created by an earlier version
+            if (exists && stored < 0) {
+                throw damaged(file);
+            }
             return;
         }
         int separator = copy.indexOf('_');
         long index = Long.parseLong(copy.substring(0, separator));
-        Path file = current.resolve(FILE);
-        byte[] bytes = Files.exists(file) ? ReadErrors.readAll(file) : new byte[0];
-        long stored = indexOf(bytes);
         boolean isOtherChange = stored > index || (stored < index && stored > checkpointIndex);
         if (!isOtherChange && !NamedCopy.checksum(bytes).equals(copy.substring(separator + 1))) {
-            throw new DamagedLogException(file + " is damaged");
+            throw damaged(file);
         }
+    }
+
+    private static DamagedLogException damaged(Path file) {
+        return new DamagedLogException(file + " is damaged");
     }
 
     /** Raft index of the change; -1 if the bytes are not a change of members. */

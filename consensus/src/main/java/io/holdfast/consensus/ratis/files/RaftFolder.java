@@ -6,6 +6,7 @@ import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -27,6 +28,27 @@ public final class RaftFolder {
     }
 
     /**
+     * Deletes Ratis' copy of the members with which the closed replica was last opened. Ratis keeps it until a change of members is applied,
+     * and refuses to open the replica with other members meanwhile. But the node stores those members itself, with a checksum, and replaces
+     * them if the replica must join again. Ratis writes a new copy, so the deletion needs no flush.
+     */
+    public static void forgetFirstMembers(Path folder) throws IOException {
+        Files.deleteIfExists(folder.resolve("current").resolve("raft-meta.bootstrap"));
+    }
+
+    /**
+     * Deletes the lock file of a replica that has failed to open. Ratis does not release the lock if it fails before it hands the folder to
+     * the state machine, and would refuse the next attempt.
+     */
+    public static void unlock(Path folder) throws IOException {
+        Files.deleteIfExists(lockIn(folder));
+    }
+
+    public static Path lockIn(Path folder) {
+        return folder.resolve("in_use.lock");
+    }
+
+    /**
      * Checks all files of a closed replica whose log is in Ratis' files. Changes nothing.
      *
      * @param checkpointIndex -1 if the replica has no checkpoint
@@ -44,6 +66,7 @@ public final class RaftFolder {
         try {
             KnownVote.check(folder);
             RaftLogFiles.verify(folder);
+            KnownMembers.check(folder, RaftLog.INVALID_LOG_INDEX);
             return null;
         } catch (IOException e) {
             return e instanceof DamagedLogException damage ? damage : null;

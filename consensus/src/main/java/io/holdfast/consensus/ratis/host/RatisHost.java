@@ -294,6 +294,8 @@ public final class RatisHost implements GroupHost, Closeable {
         boolean format = !exists(group);
         if (format) {
             delete(group); // the remains of an interrupted creation or deletion
+        } else {
+            RaftFolder.forgetFirstMembers(folder(group));
         }
         RaftServer server = serverOf(RatisIds.of(group));
         opening.readLock().lock();
@@ -306,7 +308,7 @@ public final class RatisHost implements GroupHost, Closeable {
                     format)));
         } catch (IOException e) {
             machines.remove(group);
-            running.closeAfter(e);
+            running.closeAfter(e, folder(group));
             store(group).closed();
             throw explained(group, running, e);
         } finally {

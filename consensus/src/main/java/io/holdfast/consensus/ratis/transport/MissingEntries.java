@@ -27,14 +27,14 @@ final class MissingEntries {
      * Null if the log has the follower's next entry. Otherwise the first entry in the log. If the log begins exactly with the follower's
      * next entry, the leader does not know the term of the entry before it, which an append must name. The method then returns the second
      * entry, so that the follower copies a checkpoint. With the first entry, the follower would answer every time that it has everything
-     * before it (Ratis 3.3).
+     * before it. Ratis 3.3 asks for no copy if it assumes that the follower has a checkpoint of the entry before. It assumes that of entry 0
+     * without asking, and a follower without that checkpoint would refuse each append.
      */
     private @Nullable TermIndex firstInLog() {
         TermIndex first = appender.shouldNotifyToInstallSnapshot();
-        boolean isNextOfFollower = first != null
-                && first.getIndex() > RaftLog.LEAST_VALID_LOG_INDEX
-                && first.getIndex() == appender.getFollower().getNextIndex();
-        return isNextOfFollower && appender.getPrevious(first.getIndex()) == null ? entry(first.getIndex() + 1) : first;
+        long start = first == null ? appender.getRaftLog().getStartIndex() : first.getIndex();
+        boolean isNextOfFollower = start > RaftLog.LEAST_VALID_LOG_INDEX && start == appender.getFollower().getNextIndex();
+        return isNextOfFollower && appender.getPrevious(start) == null ? entry(start + 1) : first;
     }
 
     /** Null if the payloads of the follower's next entries exist. Otherwise the first entry whose payload exists. */

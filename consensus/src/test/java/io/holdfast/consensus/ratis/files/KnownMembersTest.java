@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.consensus.ratis.SavedLog;
 import io.holdfast.storage.log.DamagedLogException;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
@@ -54,6 +55,17 @@ class KnownMembersTest {
         assertThat(believed).isLessThan(Byte.SIZE);
 
         Files.delete(file);
+        assertThatThrownBy(this::check).isInstanceOf(DamagedLogException.class);
+    }
+
+    @Test
+    void shouldFindAnUnreadableFileWithoutItsChecksum() throws Exception {
+        try (DirectoryStream<Path> checksums = Files.newDirectoryStream(file.getParent(), "members_*")) {
+            Files.delete(checksums.iterator().next());
+        }
+        assertThatCode(this::check).doesNotThrowAnyException();
+
+        Files.write(file, new byte[bytes.length]);
         assertThatThrownBy(this::check).isInstanceOf(DamagedLogException.class);
     }
 

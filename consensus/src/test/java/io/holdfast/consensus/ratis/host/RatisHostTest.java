@@ -17,6 +17,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
+import java.nio.file.Files;
+import io.holdfast.consensus.raft.ReplicatedGroup;
+import io.holdfast.consensus.ratis.files.RaftFolder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,23 +102,44 @@ class RatisHostTest {
                 .isInstanceOf(IOException.class);
     }
 
-    /** Java 17 keeps each thread group until it is destroyed. */
+    /** It waits to be added, so no change of members is applied. */
     @Test
-    void shouldLeaveNoThreadGroupOfAClosedReplica() throws Exception {
+    void shouldOpenAJoiningReplicaWithOtherMembers() throws Exception {
         int port = RaftTrio.freePort();
-        List<Peer> peers = List.of(new Peer(1, "i", "127.0.0.1:" + port));
-        GroupId group = GroupId.ofPartition(1, 0);
-        try (RatisHost host = host(peers.get(0), port)) {
+        Peer self = new Peer(1, "i", "127.0.0.1:" + port);
+        Peer other = new Peer(2, "i", "127.0.0.1:" + RaftTrio.freePort());
+        Peer moved = new Peer(2, "i", "127.0.0.2:" + port);
+        Peer replaced = new Peer(2, "j", other.address());
+        try (RatisHost host = host(self, port)) {
             host.start();
-            ThreadGroup first = host.open(group, peers, new Forgetful(null)).getThreadGroup();
-            host.close(group);
+            ReplicatedGroup replica = host.closed(GroupId.ofPartition(1, 0), ClosedState.neverOpened(List.of(other)));
 
-            assertThat(host.open(group, peers, new Forgetful(null)).getThreadGroup())
-                    .isSameAs(first);
-            RaftTrio.await(() -> {
-                System.gc(); // later versions of Java collect the groups
-                return first.activeGroupCount() == 0;
-            });
+            for (Peer member : List.of(other, moved, replaced)) {
+                replica.open(List.of(member), new Forgetful(null));
+
+                assertThat(replica.members()).containsExactly(member);
+                replica.close();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft-meta.bootstrap", "raft-meta.bootstrap.tmp"})
+    void shouldNotNeedRatisCopyOfTheFirstMembers(String name) throws Exception {
+        int port = RaftTrio.freePort();
+        List<Peer> others = List.of(new Peer(2, "i", "127.0.0.1:" + RaftTrio.freePort()));
+        try (RatisHost host = host(new Peer(1, "i", "127.0.0.1:" + port), port)) {
+            host.start();
+            ReplicatedGroup replica = host.closed(GroupId.METADATA, ClosedState.neverOpened(others));
+            replica.open(others, new Forgetful(null));
+            replica.close();
+            Path current = RaftFolder.of(folder, GroupId.METADATA).resolve("current");
+            assertThat(current.resolve("raft-meta.bootstrap")).exists();
+            Files.writeString(current.resolve(name), "torn");
+
+            replica.open(others, new Forgetful(null));
+
+            assertThat(replica.members()).isEqualTo(others);
         }
     }
 
