@@ -58,7 +58,7 @@
     <bookkeeper.version>4.18.2</bookkeeper.version>
     <rocketmq.version>5.5.1</rocketmq.version>
     <jmh.version>1.37</jmh.version>
-    <junit.version>5.14.5</junit.version>
+    <junit.version>6.1.3</junit.version>
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <!-- The checks that only warn take half of the compiler's time. -Plint runs them. -->
@@ -75,7 +75,7 @@
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
     <!-- Tests run for minutes at most, in which the optimizing compiler takes more from the processors than it gives back. -->
-    <test.jvmArgs>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Dio.netty.jfr.enabled=false -XX:+EnableDynamicAgentLoading -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvmArgs>
+    <test.jvmArgs>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -Dio.netty.jfr.enabled=false -XX:+EnableDynamicAgentLoading -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvmArgs>
     <!-- A thread that waits for a socket ignores interrupts, so a test that hangs must be left behind. -->
     <test.limits>
       junit.jupiter.execution.timeout.default = 10 m

@@ -78,8 +78,9 @@ if mkdir "$lib/archiving" 2>/dev/null; then
     (
       cd "$lib"
       jars=$(printf '%s:' "$lib"/*.jar)
-      echo hello | nice -n 19 "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx512m -XX:ArchiveClassesAtExit=archiving/classes.jsa \
-        -Dlogback.configurationFile=holdfast-logback.xml -Dholdfast.log=OFF -cp "${jars%:}" \
+      # shellcheck disable=SC2046 # options are words
+      echo hello | nice -n 19 "$java" $(for name in access log command short-run; do group $name; done) \
+        -XX:ArchiveClassesAtExit=archiving/classes.jsa -Dholdfast.log=OFF -cp "${jars%:}" \
         io.holdfast.cli.ClassTraining && mv archiving/classes.jsa .
     ) >"$lib/archiving/log" 2>&1 &
   )

@@ -1,7 +1,7 @@
 #!/bin/sh
-# Builds the image of a node: deploy/build-image.sh [IMAGE]. Needs a JDK 17+ and a Docker engine.
+# Builds the image of a node: deploy/build-image.sh [IMAGE]. Needs a JDK 25+ and a Docker engine.
 #
-# BASE=IMAGE sets the base image, which must have a JRE. Default: eclipse-temurin:25-jre, or :17-jre, if it exists locally or
+# BASE=IMAGE sets the base image, which must have a JRE. Default: eclipse-temurin:25-jre, if it exists locally or
 # can be pulled. Otherwise the script makes a base image from the JDK of this machine (jlink), the libraries that it needs, and
 # busybox (apt-get install busybox-static).
 set -eu
@@ -25,11 +25,10 @@ tar -xzf "$(ls -t deploy/target/holdfast-*-$platform.tar.gz | head -n 1)" -C "$w
 tar -czf "$work/context/holdfast.tar.gz" -C "$work" holdfast
 
 base=${BASE:-}
-for stock in eclipse-temurin:25-jre eclipse-temurin:17-jre; do
-  if [ -z "$base" ] && { docker image inspect "$stock" || docker pull -q "$stock"; } >/dev/null 2>&1; then
-    base=$stock
-  fi
-done
+stock=eclipse-temurin:25-jre
+if [ -z "$base" ] && { docker image inspect "$stock" || docker pull -q "$stock"; } >/dev/null 2>&1; then
+  base=$stock
+fi
 if [ -z "$base" ]; then
   echo "no stock JRE here and none to be had: making a base of this machine's JDK" >&2
   base=holdfast/base:local

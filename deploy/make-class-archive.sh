@@ -1,11 +1,10 @@
 #!/bin/sh
 # Creates class archives, with which nodes and commands start faster. The holdfast command uses them automatically. classes.jsa has
-# the classes that nodes and commands load. With Java 25 and newer, classes.aot also has profiles of a node under load, so that a
+# the classes that nodes and commands load. classes.aot also has profiles of a node under load, so that a
 # new node reaches its full speed sooner. The archives are valid only for the JVM and the version of Holdfast that created them, and
 # others ignore them. So run this script again after an upgrade of either.
 #
-# Takes under a minute. With Java 25 and newer, it takes about three minutes, and 2 GB of memory and disk, and runs three nodes on loopback, on
-# the ports from PORT (17400) to PORT+26.
+# Takes about three minutes, and 2 GB of memory and disk. Runs three nodes on loopback, on the ports from PORT (17400) to PORT+26.
 set -eu
 unset CDPATH # with it, cd prints its folder
 home=$(cd "$(dirname "$0")" && pwd)
@@ -22,7 +21,7 @@ fail() {
 }
 
 rm -f "$home/classes.jsa" "$home/classes.aot"
-major=$("$home/holdfast" --version | sed -n 's/.*(Java \([0-9]*\).*/\1/p')
+"$home/holdfast" --version >/dev/null # refuses a Java that is too old
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 jars=$(printf '%s:' "$home"/lib/*.jar)
 
@@ -77,12 +76,12 @@ record() {
   mv "$work/classes.aot" "$home/classes.aot"
 }
 
-if [ "$major" -ge 25 ]; then
-  record
-fi
+record
 
-echo hello | "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx512m "-XX:ArchiveClassesAtExit=$work/classes.jsa" \
-  -Dlogback.configurationFile=holdfast-logback.xml -Dholdfast.log=OFF -cp "${jars%:}" io.holdfast.cli.ClassTraining >"$work/out" 2>&1 || true
+options=$(for group in access log command short-run; do sed -n "/^\[$group]/,/^\$/s/^-/-/p" "$home/jvm.options"; done)
+# shellcheck disable=SC2086 # options are words
+echo hello | "$java" $options "-XX:ArchiveClassesAtExit=$work/classes.jsa" -Dholdfast.log=OFF -cp "${jars%:}" \
+  io.holdfast.cli.ClassTraining >"$work/out" 2>&1 || true
 if [ ! -f "$work/classes.jsa" ]; then
   fail "this JVM made no archive; 'java -Xshare:dump' may be missing"
 fi

@@ -32,6 +32,7 @@
       </java>
       <copy todir="${home}">
         <fileset dir="${basedir}/.." includes="holdfast"/>
+        <fileset dir="${basedir}/../cli/src/main/resources" includes="jvm.options"/>
         <fileset dir="${basedir}" includes="make-class-archive.sh,holdfast.yaml"/>
         <fileset dir="${basedir}/systemd" includes="*.service"/>
       </copy>

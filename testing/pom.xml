@@ -12,8 +12,8 @@
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-client</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-node</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocols</artifactId></dependency>
-    <!-- The parent has it for tests only. -->
-    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>compile</scope></dependency>
+    <!-- The application chooses its version: 5 or 6. -->
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>provided</scope></dependency>
     <!-- Who uses HoldfastContainer has it already. -->
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><optional>true</optional></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

@@ -10,7 +10,7 @@ mkdir -p "$root/bin" "$root/usr/bin" "$root/etc" "$root/tmp" "$root/opt" "$root/
 chmod 1777 "$root/tmp"
 
 modules=java.base,java.logging,java.management,java.naming,java.sql,java.xml,java.net.http,java.instrument
-modules=$modules,java.security.jgss,jdk.unsupported,jdk.httpserver,jdk.crypto.ec,jdk.management,jdk.jfr,jdk.zipfs,jdk.net
+modules=$modules,java.security.jgss,jdk.unsupported,jdk.httpserver,jdk.management,jdk.jfr,jdk.zipfs,jdk.net
 "$java_home/bin/jlink" --add-modules "$modules" --strip-debug --no-header-files --no-man-pages --output "$root/opt/java"
 "$root/opt/java/bin/java" -Xshare:dump >/dev/null
 

@@ -11,7 +11,7 @@
   <name>Holdfast exactly-once</name>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <flink.version>2.2.0</flink.version>
     <!-- The version that Flink's connector is built with. -->

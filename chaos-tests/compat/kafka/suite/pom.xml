@@ -8,7 +8,7 @@
   <name>Holdfast kafka-suites</name>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <kafka.version>4.3.1</kafka.version>
     <junit.version>5.14.4</junit.version>

@@ -1,6 +1,8 @@
 package io.holdfast.chaos;
 
 import io.holdfast.cli.local.LocalCluster;
+import io.holdfast.cli.local.JvmOptions;
+import java.util.stream.Stream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -27,7 +29,7 @@ public final class NodeArchive {
      * save. The simple compiler begins early, because it costs less than the interpreter. It optimizes little, because it takes a third of
      * the processor time of such a process. Classes that no archive has load faster without verification.
      */
-    public static final List<String> SHORT_RUN = List.of(
+    public static final List<String> SHORT_RUN = withAccess(
             "-XX:TieredStopAtLevel=1",
             "-XX:CompileThresholdScaling=0.4",
             "-XX:C1MaxInlineLevel=1",
@@ -50,6 +52,10 @@ public final class NodeArchive {
 
     private NodeArchive() {}
 
+    private static List<String> withAccess(String... options) {
+        return Stream.concat(JvmOptions.ACCESS.stream(), Arrays.stream(options)).toList();
+    }
+
     /** The jars of the class path. The JVM cannot archive classes from folders. */
     public static String jars() {
         return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
@@ -71,8 +77,9 @@ public final class NodeArchive {
 
     /** The command line of {@code holdfast} in a new JVM, without arguments. */
     public static List<String> holdfast() {
-        return List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        List<String> command = new ArrayList<>(JvmOptions.ACCESS);
+        command.addFirst(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of(
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
@@ -80,7 +87,8 @@ public final class NodeArchive {
                 "-Dholdfast.log=ERROR",
                 "-cp",
                 nodeClassPath(),
-                "io.holdfast.cli.Main");
+                "io.holdfast.cli.Main"));
+        return command;
     }
 
     /** JVM options that use the archive. The first call creates it, which takes some seconds. */
@@ -89,7 +97,7 @@ public final class NodeArchive {
         if (known == null) {
             Path archive = SHARED.isEmpty() ? ofThisProcess() : shared(Path.of(SHARED));
             known = Files.exists(archive)
-                    ? List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off", "-Xlog:cds+dynamic=off")
+                    ? List.copyOf(JvmOptions.forArchive(archive.toString()))
                     : List.of();
             options = known;
         }

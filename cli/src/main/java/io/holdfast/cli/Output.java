@@ -3,7 +3,6 @@ package io.holdfast.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.text.Printable;
-import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -30,17 +29,9 @@ public final class Output {
         descriptor = new FileOutputStream(FileDescriptor.out);
     }
 
-    /** Whether a person reads the output. From Java 22 on, a process can have a console without a terminal. */
+    /** Whether a person reads the output. */
     public static boolean isTerminal() {
-        Console console = System.console();
-        if (console == null || descriptor == null) {
-            return false;
-        }
-        try {
-            return Boolean.TRUE.equals(Console.class.getMethod("isTerminal").invoke(console));
-        } catch (ReflectiveOperationException e) {
-            return true;
-        }
+        return descriptor != null && System.console() != null;
     }
 
     /** Prints one line. Line feeds and other control characters in the text are escaped. */

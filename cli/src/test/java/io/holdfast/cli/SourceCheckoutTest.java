@@ -23,7 +23,8 @@ class SourceCheckoutTest {
 
     @BeforeEach
     void layOut() throws IOException {
-        Files.createDirectories(home.resolve("cli/src/main"));
+        Files.createDirectories(home.resolve("cli/src/main/resources"));
+        Files.copy(Path.of("src/main/resources/jvm.options"), home.resolve("cli/src/main/resources/jvm.options"));
         Files.copy(Path.of("../holdfast"), home.resolve("holdfast"));
         Files.copy(Path.of("build.sh"), home.resolve("cli/build.sh"));
         source = Files.writeString(home.resolve("cli/src/main/Source"), "first");
@@ -36,7 +37,7 @@ class SourceCheckoutTest {
                 case "$*" in *"-pl chaos-tests"*) touch "$lib/chaos.jar" ;; esac
                 """);
         program("java/bin/java", """
-                if [ "$1" = -version ]; then echo 'openjdk version "17.0.1"' >&2; exit; fi
+                if [ "$1" = -version ]; then echo 'openjdk version "25.0.1"' >&2; exit; fi
                 case "$*" in *"Main chaos"*) echo "$*" ;; esac
                 cat "${HOME_OF_TEST}"/target/launcher/cli/cli.jar
                 """);

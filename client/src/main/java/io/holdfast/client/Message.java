@@ -27,23 +27,12 @@ public record Message(
         long timestampMs) {
 
     /** @throws IllegalArgumentException if a subject is invalid */
-    public Message( // not compact, which would lose the annotations of the arrays in Java 17
-            String subject,
-            byte @Nullable [] key,
-            byte @Nullable [] value,
-            List<RecordHeader> headers,
-            @Nullable String replyTo,
-            long timestampMs) {
+    public Message {
         Subject.parse(subject);
         if (replyTo != null) {
             Subject.parse(replyTo);
         }
-        this.subject = subject;
-        this.key = key;
-        this.value = value;
-        this.headers = List.copyOf(headers);
-        this.replyTo = replyTo;
-        this.timestampMs = timestampMs;
+        headers = List.copyOf(headers);
     }
 
     public static Message of(String subject, byte @Nullable [] value) {

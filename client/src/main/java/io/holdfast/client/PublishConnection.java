@@ -58,7 +58,7 @@ final class PublishConnection {
 
     @SuppressWarnings("unchecked")
     private static StreamObserver<PublishBatchesRequest>[] newArray() {
-        return new StreamObserver[1];
+        return (StreamObserver<PublishBatchesRequest>[]) new StreamObserver<?>[1];
     }
 
     String address() {

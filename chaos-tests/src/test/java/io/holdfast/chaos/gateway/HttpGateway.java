@@ -270,7 +270,8 @@ final class HttpGateway implements SubjectGateway {
                 .formatted(user, topic);
     }
 
-    /** Java 17 cannot close its client. The connection ends with the node. */
     @Override
-    public void close() {}
+    public void close() {
+        http.shutdownNow();
+    }
 }

@@ -39,7 +39,6 @@ final class PasswordOptions {
         return prompt ? askTwice(user, command) : null;
     }
 
-    @SuppressWarnings("SystemConsoleNull") // from Java 22 on, a pipe can be a console too
     private static String askTwice(String user, CommandLine command) {
         Console console = System.console();
         if (console == null) {

@@ -26,9 +26,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends HTTP push requests, and keeps connections for the next ones. It follows no redirect and uses no proxy. The client of Java 17 is no
- * alternative: it cannot be closed, and resolves names on the threads of all requests. The connections close with the event
- * loop. Push thread only.
+ * Sends HTTP push requests, and keeps connections for the next ones. It follows no redirect and uses no proxy. The connections close with
+ * the event loop. Push thread only.
  */
 final class PushClient {
     private static final int IDLE_MAX = 256;

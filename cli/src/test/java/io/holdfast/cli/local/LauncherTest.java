@@ -1,4 +1,4 @@
-package io.holdfast.cli;
+package io.holdfast.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -23,12 +23,13 @@ class LauncherTest {
     void layOut() throws IOException {
         assumeTrue(Files.exists(Path.of("/proc/self/fd")), "there is no /proc to look at");
         Files.copy(Path.of("../holdfast"), home.resolve("holdfast"));
+        Files.copy(Path.of("src/main/resources/jvm.options"), home.resolve("jvm.options"));
         Files.createDirectories(home.resolve("lib"));
         Path java = home.resolve("java/bin/java");
         Files.createDirectories(java.getParent());
         Files.writeString(java, """
                 #!/bin/sh
-                if [ "$1" = -version ]; then echo 'openjdk version "'"${MAJOR:-17}"'.0.1"' >&2; exit; fi
+                if [ "$1" = -version ]; then echo 'openjdk version "'"${MAJOR:-25}"'.0.1"' >&2; exit; fi
                 case $* in *PrintFlagsFinal*) echo "   size_t MaxHeapSize   = $((MIB * 262144))   {product}"; exit ;; esac
                 for argument; do echo "$argument"; done >"$SEEN/arguments"
                 for n in 0 1 2; do cp -P /proc/$$/fd/$n "$SEEN/$n"; done
@@ -44,6 +45,11 @@ class LauncherTest {
 
     private Path launch(String arguments, Map<String, String> environment) throws Exception {
         Path seen = Files.createTempDirectory(home, "seen");
+        assertThat(start(arguments, environment, seen).waitFor()).isZero();
+        return seen;
+    }
+
+    private Process start(String arguments, Map<String, String> environment, Path seen) throws IOException {
         ProcessBuilder shell = new ProcessBuilder(
                         "sh", "-c", "exec sh " + home.getFileName() + "/holdfast " + arguments)
                 .directory(home.getParent().toFile());
@@ -51,8 +57,27 @@ class LauncherTest {
         shell.environment().putAll(environment);
         shell.environment().put("JAVA_HOME", home.resolve("java").toString());
         shell.environment().put("SEEN", seen.toString());
-        assertThat(shell.start().waitFor()).isZero();
-        return seen;
+        return shell.start();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"17", "24"})
+    void shouldRefuseAnOlderJava(String major) throws Exception {
+        Process launcher = start("server", Map.of("MAJOR", major), home);
+
+        assertThat(launcher.errorReader().readAllAsString()).contains("Java 25 or newer is needed", "is " + major, "set JAVA_HOME");
+        assertThat(launcher.waitFor()).isOne();
+        assertThat(home.resolve("arguments")).doesNotExist();
+    }
+
+    @Test
+    void shouldStartDevAsALocalNodeIsStarted() throws Exception {
+        Path seen = launch("dev", Map.of("MAJOR", Integer.toString(Runtime.version().feature())));
+
+        assertThat(Files.readAllLines(seen.resolve("arguments")))
+                .filteredOn(option -> option.startsWith("-") && !option.matches("-cp|-XX:OnOutOfMemoryError=.*"))
+                .contains("--enable-native-access=ALL-UNNAMED", "-XX:+UseG1GC")
+                .containsExactlyInAnyOrderElementsOf(JvmOptions.forNode(JvmOptions.QUICK_COMPILER_ONLY));
     }
 
     @ParameterizedTest
