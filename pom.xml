@@ -53,7 +53,7 @@
     <awssdk.version>2.61.10</awssdk.version>
     <pubsub.version>1.164.0</pubsub.version>
     <activemq.version>6.4.1</activemq.version>
-    <camel.version>4.22.3</camel.version>
+    <camel.version>4.23.0</camel.version>
     <pulsar.version>5.0.2</pulsar.version>
     <bookkeeper.version>4.18.2</bookkeeper.version>
     <rocketmq.version>5.5.1</rocketmq.version>
@@ -353,8 +353,8 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>commons-collections</groupId><artifactId>commons-collections</artifactId><version>3.2.2</version></dependency>
-      <!-- A peer in tests. chaos-tests/compat/nats/suite runs the tests of this version. -->
-      <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId><version>2.26.2</version></dependency>
+      <!-- A peer in tests. -->
+      <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId><version>2.27.0</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.30.0</version></dependency>
     </dependencies>
   </dependencyManagement>

@@ -9,6 +9,7 @@
   <name>Holdfast nats-suite</name>
 
   <properties>
+    <!-- The latest version whose tests are published. -->
     <jnats.version>2.26.2</jnats.version>
     <junit.version>5.14.4</junit.version>
   </properties>
