@@ -93,7 +93,7 @@ class ClusterFileTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             exchanges: {e: }                              | /: exchanges: e: type is missing
             exchanges: {e: {type: ring}}                  | write direct, fanout, topic or headers
             queues: {q: {x-message-ttl: 5}}               | there is no setting 'x-message-ttl'; there are durable
