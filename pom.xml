@@ -53,6 +53,7 @@
     <awssdk.version>2.61.10</awssdk.version>
     <pubsub.version>1.164.0</pubsub.version>
     <activemq.version>6.4.1</activemq.version>
+    <!-- All three artifacts must be published in this version. -->
     <camel.version>4.23.0</camel.version>
     <pulsar.version>5.0.2</pulsar.version>
     <bookkeeper.version>4.18.2</bookkeeper.version>
@@ -130,7 +131,7 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
-      <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>5.0.0</version></dependency>
+      <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>6.0.0</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version></dependency>
       <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId><version>2.85.0</version></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.54.0</version></dependency>
@@ -164,7 +165,7 @@
           <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
         </exclusions>
       </dependency>
-      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.11.2</version></dependency>
+      <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>11.0</version></dependency>
       <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>0.9.7</version></dependency>
       <!-- Parsers of schemas, without the libraries for container files and code generation. -->
       <dependency>
