@@ -53,8 +53,8 @@
     <awssdk.version>2.61.10</awssdk.version>
     <pubsub.version>1.164.0</pubsub.version>
     <activemq.version>6.4.1</activemq.version>
-    <!-- All three artifacts must be published in this version. -->
-    <camel.version>4.23.0</camel.version>
+    <!-- Version 4.23.0 lacks the artifact camel-support. -->
+    <camel.version>4.22.3</camel.version>
     <pulsar.version>5.0.2</pulsar.version>
     <bookkeeper.version>4.18.2</bookkeeper.version>
     <rocketmq.version>5.5.1</rocketmq.version>
@@ -354,8 +354,11 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>commons-collections</groupId><artifactId>commons-collections</artifactId><version>3.2.2</version></dependency>
-      <!-- A peer in tests. -->
-      <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId><version>2.27.0</version></dependency>
+      <!-- A peer in tests. Holdfast has another edition of Bouncy Castle, with the same packages. -->
+      <dependency>
+        <groupId>io.nats</groupId><artifactId>jnats</artifactId><version>2.27.0</version>
+        <exclusions><exclusion><groupId>org.bouncycastle</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.30.0</version></dependency>
     </dependencies>
   </dependencyManagement>

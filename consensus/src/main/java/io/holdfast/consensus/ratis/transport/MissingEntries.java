@@ -33,7 +33,8 @@ final class MissingEntries {
     private @Nullable TermIndex firstInLog() {
         TermIndex first = appender.shouldNotifyToInstallSnapshot();
         long start = first == null ? appender.getRaftLog().getStartIndex() : first.getIndex();
-        boolean isNextOfFollower = start > RaftLog.LEAST_VALID_LOG_INDEX && start == appender.getFollower().getNextIndex();
+        boolean isNextOfFollower = start > RaftLog.LEAST_VALID_LOG_INDEX
+                && start == appender.getFollower().getNextIndex();
         return isNextOfFollower && appender.getPrevious(start) == null ? entry(start + 1) : first;
     }
 
