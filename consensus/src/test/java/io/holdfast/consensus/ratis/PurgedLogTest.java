@@ -56,7 +56,9 @@ class PurgedLogTest {
             RaftTrio.await(() -> trio.replica(1).logEnd().equals(trio.leader().logEnd()));
             assertThat(trio.leader().logEnd().index()).isZero();
             trio.hibernate(1);
-            propose(trio, KEPT);
+            // It fits only an empty file, so entry 0 has a file of its own.
+            RaftTrio.get(trio.leader().propose(Forgetful.entry("x".repeat(ENTRY_BYTES - 100))));
+            propose(trio, KEPT - 1);
             RaftTrio.get(trio.leader().checkpoint());
             RaftTrio.await(() -> logStart() == 1);
 
