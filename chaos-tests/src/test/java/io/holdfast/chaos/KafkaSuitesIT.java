@@ -2,6 +2,8 @@ package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
+import io.holdfast.cli.local.JvmOptions;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +57,7 @@ class KafkaSuitesIT {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-Dholdfast.jars=" + NodeArchive.jars(),
-                "-Dholdfast.cluster-jvm=" + String.join("\n", NodeArchive.options()),
+                "-Dholdfast.cluster-jvm=" + String.join("\n", Iterables.concat(JvmOptions.ACCESS, NodeArchive.options())),
                 "-Dholdfast.logs=" + logs,
                 "-cp", // our classes take the place of Kafka's, so they come first
                 BUILT.resolve("classes") + File.pathSeparator + BUILT.resolve("lib") + File.separator + "*",
