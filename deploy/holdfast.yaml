@@ -112,8 +112,6 @@ raft:
   # Number of entries before the last checkpoint that stay in the metadata group's Raft log. A replica that is further behind
   # copies a checkpoint. For partitions, see partitions.journal-size.
   log-entries-kept: 10000
-  # Has no effect: each partition keeps its Raft log in a journal. With false, the node logs a warning when it starts.
-  journal: true
 
 partitions:
   # What replicates the partitions: ratis, with threads for each active partition, or shared, with a few threads for all. Use shared
@@ -216,8 +214,7 @@ groups:
 transactions:
   # The longest timeout that a producer can choose. An open transaction holds the readers of its partitions back for so long.
   timeout-max: 15m
-  # Number of transactional ids with an active transaction in each of their 8 shards. Further transactions wait. Below
-  # feature level 5, idle ids count too, and a full shard removes those that were unused for timeout-max.
+  # Number of transactional ids with an active transaction in each of their 8 shards. Further transactions wait.
   ids-per-shard: 10000
   # Number of transactional ids that one user can create in each shard. The shard refuses further ones until some expire.
   # Idle ids are on disk.
@@ -309,19 +306,6 @@ security:
     administrator-role: ""
     # For how long a token is still accepted after its expiry, and before its start. At most 10m.
     clock-skew: 60s
-
-legacy:
-  # Accept a record that a delayed exchange would get from its topic with a delay above 365 days, and cut the delay. Otherwise
-  # the node refuses the record.
-  cut-delays: false
-  # Let a slow subscriber of JMS or STOMP that is not durable lose its oldest persistent messages, which become dead letters.
-  # Otherwise their publishers wait.
-  evict-persistent: false
-  # If a record is too large for the frames of a client, send an empty message with the property HOLDFAST_OMITTED_BYTES in its
-  # place. Otherwise the reader stops at the record with an error.
-  oversized-placeholders: false
-  # Create a topic with 4 queues when a RocketMQ client looks it up. Otherwise the first send creates it, as in RocketMQ.
-  rocketmq-lookups-create: false
 
 shutdown:
   # How long a stopping node tries to transfer the leadership of its partitions.

@@ -6,7 +6,7 @@ resources:
   limits: { cpu: 1.5, memory: 3000000000 }
 settings:
   HOLDFAST_LIMITS_BATCH_SIZE: 4194304
-  HOLDFAST_RAFT_JOURNAL: false
+  HOLDFAST_KAFKA_CREATE_TOPICS: false
   HOLDFAST_SHUTDOWN_TIMEOUT:
   HOLDFAST_LISTEN_HTTP_HOSTS: [console.example.com, log.example.com]
   HOLDFAST_JAVA_OPTS: -XX:MaxDirectMemorySize=1g

@@ -171,7 +171,7 @@ class HelmChartTest {
         assertThat(container(all).get("image").asText()).endsWith(":20260301");
         assertThat(configOf(container(all), 0).values())
                 .containsEntry(Setting.LIMITS_BATCH_SIZE, "4194304")
-                .containsEntry(Setting.RAFT_JOURNAL, "false");
+                .containsEntry(Setting.KAFKA_CREATE_TOPICS, "false");
     }
 
     @Test

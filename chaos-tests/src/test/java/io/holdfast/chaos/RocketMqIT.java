@@ -472,20 +472,6 @@ class RocketMqIT {
         }
     }
 
-    @Test
-    @Tag("slow")
-    void shouldLetALookupCreateItsTopicOnlyWithTheSetting() throws IOException {
-        Request lookup = new Request(RequestCode.GET_ROUTEINFO_BY_TOPIC, Map.of("topic", "looked-up"), "");
-        try (EmbeddedCluster legacy = EmbeddedCluster.startWith(
-                        1, List.of(RunningCluster.ROCKETMQ, "legacy.rocketmq-lookups-create=true"));
-                RocketMqSocket creating = socket(legacy, 1);
-                RocketMqSocket usual = socket(cluster, 1)) {
-            assertThat(usual.ask(lookup).code()).isEqualTo(ResponseCode.TOPIC_NOT_EXIST);
-            assertThat(creating.ask(lookup).confirmed().body()).contains("\"readQueueNums\":4");
-            legacy.passed();
-        }
-    }
-
     private static Request locks(int code, String member) {
         return new Request(
                 code,

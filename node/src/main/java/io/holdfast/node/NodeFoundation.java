@@ -93,10 +93,6 @@ final class NodeFoundation {
                 DirectMemory.max() >> 20,
                 memory.bytesMax(MemoryKind.HEAP) >> 20,
                 memory.bytesMax(MemoryKind.DIRECT) >> 20);
-        if (!config.usesRaftJournal()) {
-            LOG.warn(
-                    "remove the setting raft.journal: false. It has no effect: each partition keeps its Raft log in the journal");
-        }
         try (NativeFolder libraries = NativeFolder.of(data)) {
             NativeLibraries.loadAll(libraries.path());
             tables = steps.started("state tables", format.openTables(libraries.path()));

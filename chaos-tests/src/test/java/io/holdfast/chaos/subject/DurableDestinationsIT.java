@@ -245,38 +245,6 @@ class DurableDestinationsIT {
     }
 
     @Test
-    void shouldCutALongDelayWithTheLegacySetting() throws Exception {
-        try (EmbeddedCluster legacy =
-                        EmbeddedCluster.startWith(1, List.of(RunningCluster.AMQP, "legacy.cut-delays=true"));
-                HoldfastClient own = legacy.connect()) {
-            own.topics()
-                    .create(
-                            "home",
-                            TopicConfig.builder().subjects(List.of("home")).build());
-            Channel declaring = amqp.connect(legacy.amqpAddress(1)).createChannel();
-            declaring.queueDeclare("bound", true, false, false, null);
-            declaring.exchangeDeclare("years", "x-delayed-message", true, false, Map.of("x-delayed-type", "fanout"));
-            declaring.exchangeBind("years", SUBJECTS, "#");
-            declaring.queueBind("bound", "years", "");
-            String delayMs = Long.toString(Duration.ofDays(1000).toMillis());
-            List<RecordHeader> headers = List.of(new RecordHeader("x-delay", delayMs.getBytes(UTF_8)));
-
-            own.newProducer()
-                    .send(new ProducerRecord("home", null, null, null, headers, 0))
-                    .join();
-
-            await(
-                    "the copy",
-                    PATIENCE,
-                    () -> own.schedules().list("bound", "", 2).totalRecords() == 1);
-            Instant limit = Instant.now().plus(Duration.ofDays(365));
-            assertThat(own.schedules().list("bound", "", 2).records())
-                    .allSatisfy(copy -> assertThat(copy.deliverAt()).isBetween(limit.minus(Duration.ofDays(1)), limit));
-            legacy.passed();
-        }
-    }
-
-    @Test
     void shouldReturnAMandatoryMessageThatOnlyTheFallbackTopicHas() throws Exception {
         try (Device device = device("other")) {
             device.publish(1, "other=1");

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * keys.
  */
 public final class ConfigSource {
-    private static final String ENVIRONMENT_PREFIX = "HOLDFAST_";
+    static final String ENVIRONMENT_PREFIX = "HOLDFAST_";
 
     /** The flag for a node whose caller knows that no cluster exists yet. */
     public static final String NEW_CLUSTER = Setting.CLUSTER_FORM_AFTER.key() + "=0s";
@@ -74,6 +74,7 @@ public final class ConfigSource {
                 }
             }
             if (!issuers.putVariable(name, value)) {
+DeletedSettings.check(name, "the environment");
                 throw new ConfigException(
                         "unknown setting " + name + " in the environment: correct its name, or unset it");
             }
@@ -86,6 +87,7 @@ public final class ConfigSource {
         if (setting != null) {
             values.put(setting, value);
         } else if (!issuers.put(key, value)) {
+DeletedSettings.check(key, where);
             throw new ConfigException("unknown setting '" + key + "' in " + where + closest(key));
         }
     }

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param httpHosts further names by which the HTTP port is reached, in lower case
  * @param initialNodes addresses for other nodes, by node id
  * @param formAfter how long a node without data waits to be called by an existing cluster, before it forms a new one
- * @param usesRaftJournal false only causes a warning
  * @param groupsPerShard most consumer groups in one of their shards
  * @param groupIdleExpiry zero if unused consumer groups do not expire
  * @param gatewayPorts by the name of the gateway; without those that are off
@@ -51,7 +50,6 @@ public record NodeConfig(
         long copyBytesPerSecond,
         RaftSettings raft,
         Duration checkpointInterval,
-        boolean usesRaftJournal,
         PartitionEngine partitionEngine,
         int partitionLoops,
         long journalBytes,
@@ -80,7 +78,6 @@ public record NodeConfig(
         TemporaryLimits temporary,
         PushHosts pushHosts,
         Security security,
-        LegacyRules legacy,
         Duration shutdownTimeout,
         Map<Setting, String> values) {
 
@@ -216,7 +213,6 @@ public record NodeConfig(
                 read.size(Setting.CLUSTER_COPY_RATE, 1 << 20, Integer.MAX_VALUE),
                 raft,
                 read.duration(Setting.RAFT_CHECKPOINT_INTERVAL),
-                read.isTrue(Setting.RAFT_JOURNAL),
                 engine(read),
                 partitionLoops(
                         read.integer(Setting.PARTITIONS_LOOPS, 0, JournalFolders.COUNT_MAX),
@@ -265,7 +261,6 @@ public record NodeConfig(
                 TemporaryLimits.of(read),
                 read.parse(Setting.PUSH_ALLOWED_HOSTS, PushHosts::parse),
                 security(read, issuers, bindHost.isEmpty() ? host : bindHost),
-                LegacyRules.of(read),
                 read.duration(Setting.SHUTDOWN_TIMEOUT),
                 Map.copyOf(values));
     }

@@ -50,7 +50,6 @@ public enum Setting {
     RAFT_CHECKPOINT_INTERVAL("raft.checkpoint-interval", "60s"),
     RAFT_LOG_SEGMENT_SIZE("raft.log-segment-size", "1MiB"),
     RAFT_LOG_ENTRIES_KEPT("raft.log-entries-kept", "10000"),
-    RAFT_JOURNAL("raft.journal", "true"),
     PARTITIONS_ENGINE("partitions.engine", "ratis"),
     PARTITIONS_LOOPS("partitions.loops", "0"),
     PARTITIONS_JOURNAL_SIZE("partitions.journal-size", "512MiB"),
@@ -107,10 +106,6 @@ public enum Setting {
     SECURITY_TOKENS_ROLES_CLAIM("security.tokens.roles-claim", ""),
     SECURITY_TOKENS_ADMINISTRATOR_ROLE("security.tokens.administrator-role", ""),
     SECURITY_TOKENS_CLOCK_SKEW("security.tokens.clock-skew", "60s"),
-    LEGACY_CUT_DELAYS("legacy.cut-delays", "false"),
-    LEGACY_EVICT_PERSISTENT("legacy.evict-persistent", "false"),
-    LEGACY_OVERSIZED_PLACEHOLDERS("legacy.oversized-placeholders", "false"),
-    LEGACY_ROCKETMQ_LOOKUPS_CREATE("legacy.rocketmq-lookups-create", "false"),
     SHUTDOWN_TIMEOUT("shutdown.timeout", "10s");
 
     /** The key of a gateway's port. The ports that every node needs for itself are none. */

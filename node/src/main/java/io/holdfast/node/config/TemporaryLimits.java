@@ -1,15 +1,10 @@
 package io.holdfast.node.config;
 
-/**
- * The heap that the messages of one temporary queue may take, and those of all temporary queues of a node.
- *
- * @param evictsPersistent whether a slow subscriber loses persistent messages too, so that their publishers need not wait
- */
-public record TemporaryLimits(long queueBytesMax, long nodeBytesMax, boolean evictsPersistent) {
+/** The heap that the messages of one temporary queue may take, and those of all temporary queues of a node. */
+public record TemporaryLimits(long queueBytesMax, long nodeBytesMax) {
     static TemporaryLimits of(SettingValues read) {
         return new TemporaryLimits(
                 read.size(Setting.TEMPORARY_QUEUE_MEMORY, 64 << 10, Integer.MAX_VALUE),
-                read.size(Setting.TEMPORARY_NODE_MEMORY, 1 << 20, Integer.MAX_VALUE),
-                read.isTrue(Setting.LEGACY_EVICT_PERSISTENT));
+                read.size(Setting.TEMPORARY_NODE_MEMORY, 1 << 20, Integer.MAX_VALUE));
     }
 }

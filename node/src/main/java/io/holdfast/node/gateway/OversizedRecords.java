@@ -14,34 +14,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides what a reader of a log gets for a record that is too large for its client's frames. The reader stops there with an error, because
+ * Refuses a record of a log that is too large for the frames of a client. The reader stops there with an error, because
  * a program would take any other message for the record, and would not notice a gap. Any thread.
  */
 public final class OversizedRecords {
     private static final Logger LOG = LoggerFactory.getLogger(OversizedRecords.class);
-    private static final String OMITTED_BYTES = "HOLDFAST_OMITTED_BYTES";
-    private static final int HEADERS_BYTES_MAX = 16 << 10;
 
-    private final boolean sendsPlaceholders;
     /** Clients repeat a failed read without end. */
     private final Cache<String, Boolean> logged = CacheBuilder.newBuilder()
             .maximumSize(1_000)
             .expireAfterWrite(Duration.ofMinutes(1))
             .build();
 
-    public OversizedRecords(boolean sendsPlaceholders) {
-        this.sendsPlaceholders = sendsPlaceholders;
-    }
-
-    /**
-     * The record to deliver instead, with {@code legacy.oversized-placeholders}.
-     *
-     * @throws Refusal without that setting. The gateway delivers the earlier records, and then gives this error to its client
-     */
-    public Record replacement(String topic, StoredRecord stored) {
-        if (sendsPlaceholders) {
-            return placeholder(stored.getRecord());
-        }
+    /** The gateway delivers the earlier records, and then gives this error to its client. */
+    public Refusal refusal(String topic, StoredRecord stored) {
         String advice =
                 "read offset " + stored.getOffset() + " of partition " + stored.getPartition() + " of topic '" + topic
                         + "' with another protocol, and move the consumer past it: the record has "
@@ -49,24 +35,6 @@ public final class OversizedRecords {
         if (logged.asMap().putIfAbsent(advice, true) == null) {
             LOG.warn("{}", advice);
         }
-        throw Refusal.of(ErrorReason.ERROR_REASON_RECORD_TOO_LARGE, advice);
-    }
-
-    /** Has the headers that fit, for filters. It has no key, because a key without a value would delete an entry of a table. */
-    private static Record placeholder(Record record) {
-        Record.Builder rest = record.toBuilder().clearKey().clearValue().clearHeaders();
-        int omitted = record.getKey().size() + record.getValue().size();
-        int room = HEADERS_BYTES_MAX;
-        for (Header header : record.getHeadersList()) {
-            int size = CodedOutputStream.computeMessageSizeNoTag(header);
-            if (size <= room) {
-                rest.addHeaders(header);
-                room -= size;
-            } else {
-                omitted += size;
-            }
-        }
-        return rest.addHeaders(RecordAttributes.header(OMITTED_BYTES, Integer.toString(omitted)))
-                .build();
+        return Refusal.of(ErrorReason.ERROR_REASON_RECORD_TOO_LARGE, advice);
     }
 }

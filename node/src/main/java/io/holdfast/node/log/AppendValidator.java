@@ -42,7 +42,6 @@ public final class AppendValidator {
 
     private final ClusterState state;
     private final Limits limits;
-    private final RelayedDelays delays;
     private final BatchCheck check;
     private final NodeMetrics metrics;
     private final BooleanSupplier diskFull;
@@ -50,10 +49,9 @@ public final class AppendValidator {
     private volatile boolean draining;
 
     public AppendValidator(
-            ClusterState state, Limits limits, RelayedDelays delays, NodeMetrics metrics, BooleanSupplier diskFull) {
+            ClusterState state, Limits limits, NodeMetrics metrics, BooleanSupplier diskFull) {
         this.state = state;
         this.limits = limits;
-        this.delays = delays;
         this.check = new BatchCheck(limits);
         this.metrics = metrics;
         this.diskFull = diskFull;
@@ -253,7 +251,7 @@ public final class AppendValidator {
             // Checked first, because it costs less.
             PartitionReplica replica = leader(group, sender.isNode() ? TopicUse.APPEND_OWN : TopicUse.APPEND);
             List<RecordBatch> parts = check.accept(image, group, sender, batch, scheduled);
-            SubjectRules.check(image, group, parts, check.storedBytesMax(), delays);
+            SubjectRules.check(image, group, parts, check.storedBytesMax());
             Sequences.checkNumbers(sequence, batch.recordCount());
             checkSessionRoom(replica, parts, sequence);
             return parts;
@@ -276,7 +274,7 @@ public final class AppendValidator {
     /** Checks the size, the subject and the timestamp of a record before it joins a batch. The leader checks the batch again. */
     public void checkRecord(TopicRow topic, Principal sender, LogRecord record, long nowMs) {
         checkRecordSize(MetadataImage.group(topic, 0), sender, record.sizeInBytes());
-        SubjectRules.check(state.image(), topic, record, storedBytesMax(), delays);
+        SubjectRules.check(state.image(), topic, record, storedBytesMax());
         TimestampRules.check(topic.getConfig(), record, nowMs);
     }
 

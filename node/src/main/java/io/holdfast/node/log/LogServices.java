@@ -31,7 +31,6 @@ public final class LogServices {
         appends = new AppendValidator(
                 node.state(),
                 node.config().limits(),
-                new RelayedDelays(node.config().legacy().cutsDelays()),
                 node.metrics(),
                 isDiskFull);
         holders = new RecordHolders(node.state(), isDiskFull);

@@ -12,13 +12,13 @@ import io.holdfast.v1.Exchange;
 /**
  * The limit of the delay with which the relay takes a stored record to bound queues. The relay cannot refuse a record, so its write is
  * refused. Any thread.
- *
- * @param cuts whether the write is accepted instead, as by earlier versions
  */
-public record RelayedDelays(boolean cuts) {
+public final class RelayedDelays {
+    private RelayedDelays() {}
+
     /** @throws Refusal if the delay is too long, and a bound queue can obey it */
-    public void check(MetadataImage image, LogRecord record) {
-        if (cuts || record.headers().stream().noneMatch(header -> isDelay(header.name()))) {
+    public static void check(MetadataImage image, LogRecord record) {
+        if (record.headers().stream().noneMatch(header -> isDelay(header.name()))) {
             return;
         }
         BrokerMessage message = MessageRecords.toMessage(RecordConversion.toApi(record), "");

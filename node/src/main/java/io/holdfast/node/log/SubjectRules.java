@@ -35,7 +35,7 @@ final class SubjectRules {
      *     could store the record
      */
     static void check(
-            MetadataImage image, GroupId group, List<RecordBatch> parts, int storedBytesMax, RelayedDelays delays) {
+            MetadataImage image, GroupId group, List<RecordBatch> parts, int storedBytesMax) {
         TopicRow topic = image.topic(group.topicId());
         if (topic == null || !appliesTo(topic)) {
             return;
@@ -44,7 +44,7 @@ final class SubjectRules {
         for (RecordBatch part : parts) {
             part.forEachStored(0, (offsetDelta, record) -> {
                 checkRoomToGrow(record, storedBytesMax);
-                delays.check(image, record);
+                RelayedDelays.check(image, record);
                 Subject subject = subject(record);
                 if (subject != null && checked.add(subject)) {
                     checkListed(image, topic, subject);
@@ -54,12 +54,12 @@ final class SubjectRules {
     }
 
     /** The same for one record. */
-    static void check(MetadataImage image, TopicRow topic, LogRecord record, int storedBytesMax, RelayedDelays delays) {
+    static void check(MetadataImage image, TopicRow topic, LogRecord record, int storedBytesMax) {
         if (!appliesTo(topic)) {
             return;
         }
         checkRoomToGrow(record, storedBytesMax);
-        delays.check(image, record);
+        RelayedDelays.check(image, record);
         Subject subject = subject(record);
         if (subject != null) {
             checkListed(image, topic, subject);

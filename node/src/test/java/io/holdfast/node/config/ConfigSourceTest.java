@@ -1,5 +1,7 @@
 package io.holdfast.node.config;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -246,6 +248,32 @@ class ConfigSourceTest {
                 .forEach((yaml, cause) -> assertThatThrownBy(() -> ConfigSource.load(write(yaml), Map.of(), List.of()))
                         .isInstanceOf(ConfigException.class)
                         .hasMessageContaining(cause));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "raft.journal, HOLDFAST_RAFT_JOURNAL, in the journal",
+        "legacy.cut-delays, HOLDFAST_LEGACY_CUT_DELAYS, 365 days",
+        "legacy.evict-persistent, HOLDFAST_LEGACY_EVICT_PERSISTENT, slow subscriber",
+        "legacy.oversized-placeholders, HOLDFAST_LEGACY_OVERSIZED_PLACEHOLDERS, too large",
+        "legacy.rocketmq-lookups-create, HOLDFAST_LEGACY_ROCKETMQ_LOOKUPS_CREATE, first send"
+    })
+    void shouldSayWhereToRemoveADeletedSetting(String key, String variable, String behaviour) throws Exception {
+        Path file = write(key.replace(".", ":\n  ") + ": false");
+
+        assertThatThrownBy(() -> ConfigSource.load(file, Map.of(), List.of()))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageStartingWith("remove " + key + " from " + file)
+                .hasMessageContainingAll(behaviour, "neither raft.journal nor the section legacy");
+        assertThatThrownBy(() -> ConfigSource.load(null, Map.of(variable, "true"), List.of()))
+                .hasMessageContainingAll("remove " + variable + " from the environment", behaviour);
+        assertThatThrownBy(() -> load(key + "=true")).hasMessageContainingAll("remove " + key + " from --set", behaviour);
+    }
+
+    @Test
+    void shouldSayToRemoveTheEmptySectionOfDeletedSettings() {
+        assertThatThrownBy(() -> ConfigSource.load(write("legacy:\n  # cut-delays: true"), Map.of(), List.of()))
+                .hasMessageStartingWith("remove legacy from ");
     }
 
     private static NodeConfig load(String flag) {

@@ -113,7 +113,6 @@ class RepeatedBatchTest {
                 new AppendValidator(
                         node.state,
                         limits,
-                        new RelayedDelays(false),
                         new NodeMetrics(new MetricRegistry()),
                         () -> false));
         return node.state.replica(group);

@@ -17,7 +17,7 @@ public final class PulsarGateway implements CommandGateway {
     final BrokerSession.Opener broker;
     final GatewayMetrics metrics;
     final PulsarTopics topics;
-    final OversizedRecords oversized;
+    final OversizedRecords oversized = new OversizedRecords();
     final ReaderNames readers = new ReaderNames();
     final OpenConnections<PulsarSession> connections;
 
@@ -26,7 +26,6 @@ public final class PulsarGateway implements CommandGateway {
         this.core = core;
         metrics = core.newMetrics(NAME);
         topics = new PulsarTopics(core);
-        oversized = new OversizedRecords(core.config().legacy().sendsPlaceholders());
         connections = new OpenConnections<>(metrics.connections());
     }
 

@@ -146,10 +146,7 @@ final class PulsarReader implements MessageSource {
             if (!(isNamed
                     ? consumer.deliverSingle(offset, 0, stored.getRecord())
                     : consumer.deliver(offset, 0, stored.getRecord()))) {
-                consumer.deliver(
-                        offset,
-                        0,
-                        session.gateway().oversized.replacement(consumer.topic().stored(), stored));
+                throw session.gateway().oversized.refusal(consumer.topic().stored(), stored);
             }
         } catch (Refusal tooLarge) {
             obstacle = tooLarge;

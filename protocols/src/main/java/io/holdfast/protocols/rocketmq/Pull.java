@@ -85,9 +85,7 @@ record Pull(
             RocketMqMessage message = RocketMqMessage.of(topicId, stored);
             if (filter.condition().test(message.properties())) {
                 if (!fits) {
-                    Record instead = oversized.replacement(RocketMqNames.topic(topic), stored);
-                    message = RocketMqMessage.of(
-                            topicId, stored.toBuilder().setRecord(instead).build());
+                    throw oversized.refusal(RocketMqNames.topic(topic), stored);
                 }
                 messages.add(message);
                 encoded.add(MessageCodec.encode(

@@ -53,7 +53,7 @@ public final class RocketMqGateway implements CommandGateway {
         retries.addTo(requests);
         new QueueLocks(groups).addTo(requests);
         OversizedRecords oversized =
-                new OversizedRecords(gateway.config().legacy().sendsPlaceholders());
+                new OversizedRecords();
         new Pulls(groups, heartbeats, offsets, retries, oversized, metrics).addTo(requests);
     }
 

@@ -54,10 +54,7 @@ record Routes(GatewayContext gateway, RocketMqTopics topics) {
         if (known != null) {
             return route(session, known.partitionCount()).now();
         }
-        CompletableFuture<TopicView> found = gateway.config().legacy().rocketMqLookupsCreate()
-                ? topics.ensure(session.context(), name, RocketMqTopics.QUEUES)
-                : topics.get(session.context(), name);
-        return found.thenApply(topic -> route(session, topic.partitionCount()));
+        return topics.get(session.context(), name).thenApply(topic -> route(session, topic.partitionCount()));
     }
 
     private Response route(RocketMqSession session, int queues) {

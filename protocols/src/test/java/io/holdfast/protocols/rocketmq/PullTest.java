@@ -79,20 +79,6 @@ class PullTest {
     }
 
     @Test
-    void shouldSendAPlaceholderIfTheSettingAsksForIt() {
-        ReadResponse read = ReadResponse.newBuilder()
-                .addRecords(oversized(10))
-                .setNextOffset(11)
-                .build();
-
-        Pull.Page page = pull(MessageFilter.ALL).page(read, 1, new byte[8], new OversizedRecords(true));
-
-        assertThat(page.messages().get(0).properties())
-                .containsEntry("HOLDFAST_OMITTED_BYTES", Integer.toString(Pull.BODY_BYTES_MAX + 1));
-        assertThat(page.response().body().size()).isLessThan(1_000);
-    }
-
-    @Test
     void shouldTestSubstrings() {
         Map.of(
                         "a CONTAINS 'b%'",
@@ -206,7 +192,7 @@ class PullTest {
                                 .build(),
                         1,
                         new byte[8],
-                        new OversizedRecords(false));
+                        new OversizedRecords());
     }
 
     private static StoredRecord oversized(long offset) {

@@ -30,7 +30,6 @@ public final class DurableMessages {
     private final SessionWrites writes;
     private final SessionStores stores;
     private final PublisherBackpressure pauses;
-    private final RelayedDelays delays;
 
     DurableMessages(
             Router router,
@@ -45,7 +44,6 @@ public final class DurableMessages {
         this.writes = writes;
         this.stores = stores;
         this.pauses = pauses;
-        this.delays = new RelayedDelays(router.node.config().legacy().cutsDelays());
     }
 
     /** Throws a refusal if the user may not publish to the subject. */
@@ -60,7 +58,7 @@ public final class DurableMessages {
      */
     public int check(Subject subject, LogRecord stored) {
         Destination destination = destinations.of(subject);
-        delays.check(destinations.image(), stored);
+        RelayedDelays.check(destinations.image(), stored);
         TopicRow fallback = destination.home() == null
                 ? FallbackTopic.of(router.node.state().image())
                 : null;

@@ -90,7 +90,7 @@ final class MemoryQueue implements QueueAccess {
         memory = node.memory().new Share(declaration.getNamespace(), user, declaration.getName());
         deadLetters = new PendingDeadLetters(new DeadLetterTarget(declaration, settings, node), memory);
         boolean evicts = QueueSettings.mayLoseMessages(declaration);
-        keeps = evicts ? node.memory()::keepsForSubscriber : message -> false;
+        keeps = evicts ? QueueSettings::isKeptForSubscriber : message -> false;
         contents = new QueueContents(settings, evicts, memory, deadLetters);
         groups = new MessageGroups<>(contents::restartSearches);
         isSingleActive = settings.isSingleActiveConsumer();

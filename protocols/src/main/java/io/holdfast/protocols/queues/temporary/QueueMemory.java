@@ -51,11 +51,6 @@ final class QueueMemory {
         metrics.gauge("bytes", node::used);
     }
 
-    /** Whether a subscriber must not lose the message for a lack of memory. */
-    boolean keepsForSubscriber(BrokerMessage message) {
-        return !limits.evictsPersistent() && QueueSettings.isKeptForSubscriber(message);
-    }
-
     /** Counts for one tenant, and for the node. */
     private final class Tenant {
         private final AtomicLong bytes = new AtomicLong();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The temporary queues of node 1, with its metadata and its exchanges in memory. */
 final class FakeNode implements QueueRows, DeadLetterRoute {
-    static final TemporaryLimits ROOMY = new TemporaryLimits(64 << 20, 128 << 20, false);
+    static final TemporaryLimits ROOMY = new TemporaryLimits(64 << 20, 128 << 20);
 
     final FakeClock clock = new FakeClock();
     final QueueContext context;

@@ -39,7 +39,7 @@ class MemoryQueueTest {
     private static final Map<String, String> OF_SUBSCRIBER =
             Map.of("holdfast-rules", "activemq-subscription", "x-dead-letter-exchange", "d");
 
-    private final FakeNode node = new FakeNode(new TemporaryLimits(4 << 20, 6 << 20, false));
+    private final FakeNode node = new FakeNode(new TemporaryLimits(4 << 20, 6 << 20));
     private final ExecutorService threads = Executors.newFixedThreadPool(6);
 
     @AfterEach
@@ -204,19 +204,21 @@ class MemoryQueueTest {
 
     @Test
     void shouldEvictNoMoreWhileTheDeadLettersOfASubscriberWait() {
-        FakeNode roomy = new FakeNode(new TemporaryLimits(4 << 20, 64 << 20, true));
+        FakeNode roomy = new FakeNode(new TemporaryLimits(4 << 20, 64 << 20));
         DeclaredQueue row = roomy.declare(declaration("subscriber", OF_SUBSCRIBER));
         MemoryQueue queue = roomy.open(row);
+        int backlog = makeStuck(roomy, queue);
         roomy.stored = new CompletableFuture<>();
 
         List<CompletableFuture<Boolean>> adds = IntStream.range(0, 70)
                 .mapToObj(i -> queue.add(persistent(LARGE), Duration.ZERO))
                 .toList();
 
-        assertThat(queue.counts(false).join().getReady()).isEqualTo(41);
+        long large = queue.counts(false).join().getReady() - backlog;
+        assertThat(large).isPositive();
         assertThat(roomy.deadLetters.size()).isEqualTo(21);
-        assertThat(adds).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize(70 - 41 - 21);
-        assertThat(roomy.metric("bytes")).isGreaterThan(62L * LARGE.length());
+        assertThat(adds).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize((int) (70 - large - 21));
+        assertThat(roomy.metric("bytes")).isGreaterThan((large + 21) * LARGE.length());
         roomy.stored.complete(Result.STORED);
         assertThat(queue.add(persistent(LARGE), Duration.ZERO)).isCompletedWithValue(true);
         roomy.delete(row);
@@ -249,13 +251,7 @@ class MemoryQueueTest {
     void shouldLetPublishersGoOnBesideAStuckSubscriberWithALongBacklog() {
         MemoryQueue queue = node.queue("subscriber", OF_SUBSCRIBER);
         Receiver receiver = new Receiver(queue, new Credit(1));
-        BrokerMessage small = persistent("x".repeat(1_000));
-        CompletableFuture<Boolean> waiting;
-        do {
-            waiting = queue.add(small, Duration.ZERO);
-        } while (waiting.isDone() || passedWithin(waiting, 9_000));
-        node.clock.passMillis(1_000);
-        assertThat(waiting).isCompletedWithValue(true);
+        makeStuck(node, queue);
         assertThat(node.deadLetters).isEmpty();
 
         for (int i = 0; i < 20; i++) {
@@ -267,7 +263,21 @@ class MemoryQueueTest {
         assertThat(queue.add(persistent(LARGE), Duration.ZERO)).isNotDone();
     }
 
-    private boolean passedWithin(CompletableFuture<Boolean> wait, long millis) {
+    /** Adds small persistent messages until a publisher has waited in vain. Returns their number. */
+    private static int makeStuck(FakeNode node, MemoryQueue queue) {
+        BrokerMessage small = persistent("x".repeat(1_000));
+        int added = 0;
+        CompletableFuture<Boolean> waiting;
+        do {
+            waiting = queue.add(small, Duration.ZERO);
+            added++;
+        } while (waiting.isDone() || passedWithin(node, waiting, 9_000));
+        node.clock.passMillis(1_000);
+        assertThat(waiting).isCompletedWithValue(true);
+        return added;
+    }
+
+    private static boolean passedWithin(FakeNode node, CompletableFuture<Boolean> wait, long millis) {
         node.clock.passMillis(millis);
         return wait.isDone();
     }
