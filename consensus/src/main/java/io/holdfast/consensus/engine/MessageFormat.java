@@ -46,40 +46,31 @@ final class MessageFormat {
         ByteBuf to = frame.fields();
         to.writeLong(group.uuid().getMostSignificantBits());
         to.writeLong(group.uuid().getLeastSignificantBits());
-        if (message instanceof Message.Append m) {
-            write(APPEND, m.isProbe(), false, m.term(), m.previousIndex(), m.previousTerm(), m.commit(), to);
-            to.writeInt(m.entries().size());
-            m.entries().forEach(entry -> write(group, entry, frame));
-            return;
+        switch (message) {
+            case Message.Append m ->
+                write(APPEND, m.isProbe(), false, m.term(), m.previousIndex(), m.previousTerm(), m.commit(), to);
+            case Message.Appended m ->
+                write(APPENDED, m.awaitsCommits(), false, m.term(), m.matched(), m.flushed(), m.commit(), to);
+            case Message.VoteRequest m ->
+                write(VOTE_REQUEST, m.isTrial(), m.isTransfer(), m.term(), m.lastIndex(), m.lastTerm(), 0, to);
+            case Message.Vote m -> write(VOTE, m.isTrial(), m.isGranted(), m.term(), 0, 0, 0, to);
+            case Message.Mismatch m -> write(MISMATCH, false, false, m.term(), m.previousIndex(), m.hint(), 0, to);
+            case Message.CheckpointOffer m -> write(CHECKPOINT_OFFER, false, false, m.term(), m.index(), 0, 0, to);
+            case Message.Confirm m -> write(CONFIRM, false, false, m.term(), m.round(), 0, 0, to);
+            case Message.Confirmed m -> write(CONFIRMED, false, false, m.term(), m.round(), 0, 0, to);
+            case Message.ReadRequest m -> write(READ_REQUEST, false, false, m.term(), m.ticket(), 0, 0, to);
+            case Message.ReadIndex m -> write(READ_INDEX, false, false, m.term(), m.ticket(), m.index(), 0, to);
+            case Message.TakeOver m -> write(TAKE_OVER, false, false, m.term(), 0, 0, 0, to);
+            case Message.NewerTerm m -> write(NEWER_TERM, false, false, m.term(), 0, 0, 0, to);
+            case Message.Absent m -> write(ABSENT, false, false, m.term(), 0, 0, 0, to);
+            case Message.Leading m -> write(LEADING, false, false, m.term(), m.commit(), 0, 0, to);
         }
-        if (message instanceof Message.Appended m) {
-            write(APPENDED, m.awaitsCommits(), false, m.term(), m.matched(), m.flushed(), m.commit(), to);
-        } else if (message instanceof Message.VoteRequest m) {
-            write(VOTE_REQUEST, m.isTrial(), m.isTransfer(), m.term(), m.lastIndex(), m.lastTerm(), 0, to);
-        } else if (message instanceof Message.Vote m) {
-            write(VOTE, m.isTrial(), m.isGranted(), m.term(), 0, 0, 0, to);
-        } else if (message instanceof Message.Mismatch m) {
-            write(MISMATCH, false, false, m.term(), m.previousIndex(), m.hint(), 0, to);
-        } else if (message instanceof Message.CheckpointOffer m) {
-            write(CHECKPOINT_OFFER, false, false, m.term(), m.index(), 0, 0, to);
-        } else if (message instanceof Message.Confirm m) {
-            write(CONFIRM, false, false, m.term(), m.round(), 0, 0, to);
-        } else if (message instanceof Message.Confirmed m) {
-            write(CONFIRMED, false, false, m.term(), m.round(), 0, 0, to);
-        } else if (message instanceof Message.ReadRequest m) {
-            write(READ_REQUEST, false, false, m.term(), m.ticket(), 0, 0, to);
-        } else if (message instanceof Message.ReadIndex m) {
-            write(READ_INDEX, false, false, m.term(), m.ticket(), m.index(), 0, to);
-        } else if (message instanceof Message.TakeOver) {
-            write(TAKE_OVER, false, false, message.term(), 0, 0, 0, to);
-        } else if (message instanceof Message.NewerTerm) {
-            write(NEWER_TERM, false, false, message.term(), 0, 0, 0, to);
-        } else if (message instanceof Message.Absent) {
-            write(ABSENT, false, false, message.term(), 0, 0, 0, to);
-        } else if (message instanceof Message.Leading m) {
-            write(LEADING, false, false, m.term(), m.commit(), 0, 0, to);
+        if (message instanceof Message.Append append) {
+            to.writeInt(append.entries().size());
+            append.entries().forEach(entry -> write(group, entry, frame));
+        } else {
+            to.writeInt(0);
         }
-        to.writeInt(0);
     }
 
     private static void write(

@@ -66,12 +66,14 @@ final class ReplicaLifecycle {
     /** Why the replica cannot be used; null if it can be used. */
     @Nullable
     String damage() {
-        Phase now = phase;
-        if (now instanceof Open open) {
-            String damage = open.machine.damage();
-            return damage != null ? damage : group.isAlive() ? null : "the replica has stopped";
-        }
-        return now instanceof Deleted deleted ? deleted.reason : ((Closed) now).failure;
+        return switch (phase) {
+            case Open open -> {
+                String damage = open.machine.damage();
+                yield damage != null ? damage : group.isAlive() ? null : "the replica has stopped";
+            }
+            case Deleted deleted -> deleted.reason;
+            case Closed closed -> closed.failure;
+        };
     }
 
     boolean isCopying() {
@@ -97,11 +99,11 @@ final class ReplicaLifecycle {
     /** Asks the state machine of an open replica, or the stored state of a closed one. */
     <T, E extends Exception> T ask(Question<PartitionMachine, T, E> whenOpen, Question<HibernatedLog, T, E> whenClosed)
             throws IOException, E {
-        Phase now = phase;
-        if (now instanceof Closed closed) {
-            return whenClosed.of(closed.log);
-        }
-        return whenOpen.of(now instanceof Open open ? open.machine : ((Deleted) now).machine);
+        return switch (phase) {
+            case Open open -> whenOpen.of(open.machine);
+            case Deleted deleted -> whenOpen.of(deleted.machine);
+            case Closed closed -> whenClosed.of(closed.log);
+        };
     }
 
     /** Closes the files of a closed replica if no read has used them for this long. */

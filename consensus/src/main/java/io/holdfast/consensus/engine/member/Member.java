@@ -415,45 +415,43 @@ public final class Member {
     }
 
     private void dispatch(String from, Message message, long nowMs) {
-        if (message instanceof Message.VoteRequest request) {
-            vote(from, request, nowMs);
-        } else if (message instanceof Message.Vote vote) {
-            count(from, vote, nowMs);
-        } else if (message instanceof Message.Append append) {
-            append(from, append);
-        } else if (message instanceof Message.CheckpointOffer offer) {
-            if (offer.index() <= log.commit()) {
-                out.sendFlushed(from, log.appended(term));
-            } else {
-                out.copyCheckpoint(from, offer.index());
+        Leadership current = leadership;
+        switch (message) {
+            case Message.VoteRequest request -> vote(from, request, nowMs);
+            case Message.Vote vote -> count(from, vote, nowMs);
+            case Message.Append append -> append(from, append);
+            case Message.CheckpointOffer offer -> {
+                if (offer.index() <= log.commit()) {
+                    out.sendFlushed(from, log.appended(term));
+                } else {
+                    out.copyCheckpoint(from, offer.index());
+                }
             }
-        } else if (message instanceof Message.Leading leading) {
-            if (leading.commit() > log.commit()) { // this member has restarted: the leader believes that it knows more
-                out.sendFlushed(from, log.appended(term));
+            case Message.Leading leading -> {
+                // This member has restarted: the leader believes that it knows more.
+                if (leading.commit() > log.commit()) {
+                    out.sendFlushed(from, log.appended(term));
+                }
             }
-        } else if (message instanceof Message.TakeOver) {
-            stand(nowMs);
-        } else if (message instanceof Message.Confirm confirm) {
-            out.send(from, new Message.Confirmed(term, confirm.round()));
-        } else if (message instanceof Message.ReadIndex read) {
-            out.readable(read.ticket(), read.index());
-        } else if (leadership != null) {
-            dispatch(from, message, leadership);
-        }
-    }
-
-    private void dispatch(String from, Message message, Leadership current) {
-        if (message instanceof Message.Appended answer) {
-            current.appended(from, answer);
-            progressed(current);
-        } else if (message instanceof Message.Mismatch answer) {
-            current.mismatched(from, answer);
-        } else if (message instanceof Message.Confirmed confirmed) {
-            current.confirmed(from, confirmed.round());
-        } else if (message instanceof Message.ReadRequest read) {
-            current.read(from, read.ticket());
-        } else if (message instanceof Message.Absent) {
-            current.absent(from);
+            case Message.TakeOver _ -> stand(nowMs);
+            case Message.Confirm confirm -> out.send(from, new Message.Confirmed(term, confirm.round()));
+            case Message.ReadIndex read -> out.readable(read.ticket(), read.index());
+            case Message.NewerTerm _ -> {} // only its term counts
+            case Message.Appended answer
+            when current != null -> {
+                current.appended(from, answer);
+                progressed(current);
+            }
+            case Message.Mismatch answer when current != null -> current.mismatched(from, answer);
+            case Message.Confirmed confirmed when current != null -> current.confirmed(from, confirmed.round());
+            case Message.ReadRequest read when current != null -> current.read(from, read.ticket());
+            case Message.Absent _ when current != null -> current.absent(from);
+            // They are for a leader, and this member is none.
+            case Message.Appended _,
+                    Message.Mismatch _,
+                    Message.Confirmed _,
+                    Message.ReadRequest _,
+                    Message.Absent _ -> {}
         }
     }
 
