@@ -1,5 +1,7 @@
 package io.holdfast.chaos.upgrade;
 
+import io.holdfast.consensus.raft.GroupId;
+import java.util.Map;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -47,6 +49,7 @@ class MigrationIT {
     private final List<String> sent = new ArrayList<>();
     private Release release;
     private ReleasedCluster cluster;
+    private long topicId;
 
     static Stream<Arguments> allMigrations() {
         return IntStream.rangeClosed(1, LATEST)
@@ -73,9 +76,10 @@ class MigrationIT {
 
     private void migrate(int level, String engine) throws Exception {
         startAndFill(level, engine);
+assertThat(filesOfRatis(node(1)).isEmpty()).isEqualTo(engine.equals("shared"));
         node(1).stop(PATIENCE);
         cluster.assertRefusesUnchanged(
-                node(1), NodeArchive.jars(), "upgrade all nodes to version 0.3", "Or stop all nodes");
+                node(1), NodeArchive.jars(), "upgrade all nodes to version 0.4", "Or stop all nodes");
         send("while node 1 is down");
         cluster.nodes.kill();
 
@@ -96,6 +100,7 @@ class MigrationIT {
         assertThat(readAsGroup(sent.size() - PARTITIONS)).hasSameElementsAs(sent.subList(PARTITIONS, sent.size()));
         send(AFTER);
         assertWhole();
+        RunningCluster.await("all logs to move", PATIENCE, () -> filesOfRatis(node(1)).isEmpty());
 
         assertThat(cluster.startInVain(node(3), release.classPath())).contains("install a newer version");
         assertHasNoNewRecord(node(3));
@@ -107,9 +112,11 @@ class MigrationIT {
         assertWhole();
         try (HoldfastClient client = connect()) {
             assertThat(client.cluster().describe().featureLevel()).isEqualTo(FeatureLevel.SERVED);
-            client.cluster().raiseFeatureLevel();
-            assertThat(client.cluster().describe().featureLevel()).isEqualTo(FeatureLevel.KNOWN);
+            assertThat(client.cluster().featureLevels().heldBackBy()).isEmpty();
         }
+        if (level > 1) { // the first release does not know the name of the file with the level
+cluster.assertRefusesUnchanged(node(2), release.classPath(), "install a newer version");
+}
     }
 
     @Test
@@ -136,35 +143,73 @@ class MigrationIT {
     }
 
     @Test
-    @Tag("slow")
-    void shouldJoinNodesOfVersion03OnlyAfterTheyHaveRaisedTheLevel() throws Exception {
-        startAndFill(LATEST, "ratis");
-        cluster.nodes.stop();
-        for (LocalNode node : cluster.nodes.nodes()) {
-            cluster.start(node, Release.build(FeatureLevel.SERVED).classPath());
-        }
-        for (LocalNode node : cluster.nodes.nodes()) {
-            node.awaitReady(PATIENCE);
-        }
+    void shouldJoinNodesOfVersion04OnlyAfterTheyHaveRaisedTheLevel() throws Exception {
+        startAtTheLevelBeforeTheServedOne();
         node(1).stop(PATIENCE);
-        cluster.assertRefusesUnchanged(node(1), NodeArchive.jars(), "holdfast cluster upgrade", "at feature level 3");
-        String backup = folder.resolve("backup").toString();
-        runReleased("backup", "create", backup, "-a", addresses());
-        Process restore = new ProcessBuilder(Stream.concat(
-                                NodeArchive.holdfast().stream(),
-                                Stream.of("backup", "restore", backup, "--topic", TOPIC + "=copy", "-a", addresses()))
-                        .toList())
-                .redirectErrorStream(true)
-                .start();
-        assertThat(restore.getInputStream()).asString(UTF_8).contains("a copy needs feature level 4");
 
-        try (HoldfastClient client = connect()) {
-            client.cluster().raiseFeatureLevel();
-        }
+        cluster.assertRefusesUnchanged(
+                node(1),
+                NodeArchive.jars(),
+                "first run 'holdfast cluster upgrade', and start this node again",
+                "runs version 0.4.0 at feature level 4");
+        String backup = folder.resolve("backup").toString();
+        assertThat(runCommand(1, "backup", "create", backup)).contains("a copy needs feature level 5");
+        runReleased("backup", "create", backup, "-a", addresses());
+        String[] restore = {"backup", "restore", backup, "--topic", TOPIC + "=copy"};
+        assertThat(runCommand(1, restore)).contains("a copy needs feature level 5");
+
+        assertThat(runCommand(0, "cluster", "upgrade")).contains("raised the feature level from 4 to 5");
         cluster.start(node(1), NodeArchive.jars());
         node(1).awaitReady(PATIENCE);
         send(AFTER);
         assertWhole();
+        runCommand(0, restore);
+        runCommand(0, "backup", "create", backup);
+    }
+
+    @Test
+    void shouldRaiseTheLevelOfStoppedNodesOfVersion04AndKeepTheWayBack() throws Exception {
+        startAtTheLevelBeforeTheServedOne();
+        cluster.nodes.stop();
+
+        cluster.start(node(1), NodeArchive.jars());
+        RunningCluster.await("node 1 to wait", PATIENCE, () -> contains(node(1).logFile(), "waiting to register"));
+        cluster.start(node(2), NodeArchive.jars()); // it finds a node that supports level 5, and has level 4
+        node(1).awaitReady(PATIENCE);
+        node(2).awaitReady(PATIENCE);
+        send(AFTER);
+
+        node(2).stop(PATIENCE);
+        for (LocalNode node : List.of(node(2), node(3))) {
+            cluster.start(node, Release.build(FeatureLevel.SERVED).classPath());
+            node.awaitReady(PATIENCE);
+        }
+        send("after the way back");
+        assertWhole();
+    }
+
+    /** The nodes run the release that this version can join, but their operator has not raised the level. */
+    private void startAtTheLevelBeforeTheServedOne() throws Exception {
+        startAndFill(LATEST, "ratis");
+        cluster.nodes.stop();
+        release = Release.build(FeatureLevel.SERVED);
+        for (LocalNode node : cluster.nodes.nodes()) {
+            cluster.start(node, release.classPath());
+        }
+        for (LocalNode node : cluster.nodes.nodes()) {
+            node.awaitReady(PATIENCE);
+        }
+    }
+
+    /** Runs the command of this version, and returns what it has printed. */
+    private String runCommand(int exitCode, String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(NodeArchive.holdfast());
+        command.addAll(List.of(arguments));
+        command.addAll(List.of("-a", addresses()));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(printed).isEqualTo(exitCode);
+        return printed;
     }
 
     @Test
@@ -196,9 +241,13 @@ class MigrationIT {
     private void startAndFill(int level, String engine) throws Exception {
         release = Release.build(level);
         cluster = new ReleasedCluster(folder, release, engine);
+        if (level == FeatureLevel.FOURTH) { // so that the node has logs to move, as in the earlier releases
+node(1).setLauncher(List.of(), Map.of("HOLDFAST_RAFT_JOURNAL", "false"));
+}
         cluster.nodes.start(PATIENCE);
+        node(1).setLauncher(List.of(), Map.of());
         try (HoldfastClient client = connect()) {
-            client.topics().create(TOPIC, PARTITIONS, 3);
+            topicId = client.topics().create(TOPIC, PARTITIONS, 3).id();
         }
         send("committed");
         runReleased("consume", TOPIC, "--group", "mail", "-a", addresses());
@@ -206,9 +255,7 @@ class MigrationIT {
     }
 
     private void runReleased(String... arguments) throws Exception {
-        assertThat(release.start(folder.resolve("command"), arguments).waitFor())
-                .as(() -> "exit code of " + List.of(arguments))
-                .isZero();
+        release.run(folder.resolve("command"), arguments);
     }
 
     private void runReleasedUntilItWorks(String... arguments) throws Exception {
@@ -271,6 +318,16 @@ class MigrationIT {
 
     private static Path levelFile(LocalNode node) {
         return node.dataDirectory().resolve("format-2-level-" + FeatureLevel.SERVED);
+    }
+
+    /** The files with the Raft logs of the topic that are not in the journal. */
+    private List<String> filesOfRatis(LocalNode node) {
+        return IntStream.range(0, PARTITIONS)
+                .mapToObj(partition -> "raft/" + GroupId.ofPartition(topicId, partition).uuid() + "/current")
+                .flatMap(group -> Stream.ofNullable(node.dataDirectory().resolve(group).toFile().list()))
+                .flatMap(Stream::of)
+                .filter(name -> name.startsWith("log_"))
+                .toList();
     }
 
     private static boolean hasMovedALog(LocalNode node) {

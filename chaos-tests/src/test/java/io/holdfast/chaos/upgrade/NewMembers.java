@@ -19,7 +19,7 @@ import io.holdfast.v1.RecordServiceGrpc;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/** Members of consumer groups that send the fields of this version, which a released node refuses. */
+/** Members of consumer groups that send all fields of this version, also to coordinators of a released one. */
 final class NewMembers {
     /** So that nodes of both versions coordinate some. */
     private static final int GROUPS = 6;

@@ -19,14 +19,14 @@ import java.util.List;
  */
 public record Release(int level, Path jars) {
     /** The commit of each released feature level, from level 1 on. */
-    private static final List<String> COMMITS = List.of("5b603a84", "8a373cfd", "7f572315", "8896dc70");
+    private static final List<String> COMMITS = List.of("5b603a84", "8a373cfd", "7f572315", "8896dc70", "98b8f48e");
 
     static int latestLevel() {
         return COMMITS.size();
     }
 
     public static String latestCommit() {
-        return COMMITS.get(latestLevel() - 1);
+        return COMMITS.getLast();
     }
 
     static Release build(int level) throws IOException, InterruptedException {
@@ -75,6 +75,13 @@ public record Release(int level, Path jars) {
 
     String classPath() {
         return jars + "/*";
+    }
+
+    /** Runs the released command, which must succeed. */
+    void run(Path output, String... arguments) throws IOException, InterruptedException {
+        if (start(output, arguments).waitFor() != 0) {
+            throw new IOException(List.of(arguments) + " has failed: " + Files.readString(Path.of(output + ".errors")));
+        }
     }
 
     /** Starts the released command, which uses the released Java client. Its errors go to a file beside its output. */

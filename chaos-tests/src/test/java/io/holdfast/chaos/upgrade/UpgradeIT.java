@@ -48,8 +48,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(1_800) // includes the build of the released version
 class UpgradeIT {
     private static final int PARTITIONS = 3;
-    private static final TopicConfig OF_LEVEL_2 =
-            TopicConfig.builder().partitioner(Partitioner.KAFKA).build();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;
@@ -74,10 +72,9 @@ class UpgradeIT {
         upgradeUnderLoad(Release.build(Release.latestLevel()), "ratis", false);
     }
 
-    /** Begins at the latest release with a lower level, so that there always is a level to raise. */
     @Test
-    void shouldLoseNothingOnTheSharedEngineAndRaiseTheLevel() throws Exception {
-        upgradeUnderLoad(Release.build(FeatureLevel.KNOWN - 1), "shared", false);
+    void shouldLoseNothingAndKeepTheWayBackOnTheSharedEngine() throws Exception {
+        upgradeUnderLoad(Release.build(Release.latestLevel()), "shared", false);
     }
 
     @ParameterizedTest
@@ -92,12 +89,8 @@ class UpgradeIT {
         released = new ReleasedCluster(folder, release, engine);
         environment = released.environment;
         cluster = released.nodes;
-        // One node has its logs in Ratis' files, so that there are logs to move.
-        LocalNode withoutJournal = cluster.node(3);
         for (LocalNode node : cluster.nodes()) {
-            Map<String, String> variables = ports(node.id(), isLong);
-            variables.put("HOLDFAST_RAFT_JOURNAL", Boolean.toString(!node.equals(withoutJournal)));
-            node.setLauncher(List.of(), variables);
+node.setLauncher(List.of(), ports(node.id(), isLong));
         }
         String addresses = String.join(",", cluster.addresses());
         try {
@@ -115,18 +108,10 @@ class UpgradeIT {
                 if (isLong) {
                     protocols.start(release, environment, folder);
                 }
-                boolean hasLogsToMove = engine.equals("ratis");
                 awaitLoad();
-                assertThat(hasLogsToMove && raftFiles(withoutJournal, "log_").isEmpty())
-                        .isFalse();
-                upgradeAndReturn(release, isLong ? cluster.nodes() : List.of(withoutJournal));
-                if (hasLogsToMove) {
-                    RunningCluster.await(
-                            "all logs to move",
-                            PATIENCE,
-                            () -> raftFiles(withoutJournal, "log_").isEmpty());
-                }
-                protocols.finishAndCheck();
+upgradeAndReturn(release, isLong ? cluster.nodes() : List.of(cluster.node(3)));
+release.run(folder.resolve("command"), "permission", "list", "-a", addresses);
+protocols.finishAndCheck();
                 released.assertOnEachNode(client, "numbers", load.finish());
                 released.assertOnEachNode(client, "steps", steps);
             }
@@ -169,19 +154,6 @@ class UpgradeIT {
         assertThat(client.cluster().describe().featureLevel()).isEqualTo(FeatureLevel.KNOWN);
         useFeatures("upgraded");
         awaitLoad();
-    }
-
-    /** The files in the Raft folders of the topics under load whose names begin with this prefix. */
-    private List<String> raftFiles(LocalNode node, String prefix) {
-        Path raft = node.dataDirectory().resolve("raft");
-        return Stream.of("numbers", "steps")
-                .map(topic -> client.topics().get(topic).id())
-                .flatMap(id -> IntStream.range(0, PARTITIONS).mapToObj(partition -> GroupId.ofPartition(id, partition)))
-                .flatMap(group -> Stream.ofNullable(
-                        raft.resolve(group.uuid() + "/current").toFile().list()))
-                .flatMap(Stream::of)
-                .filter(name -> name.startsWith(prefix))
-                .toList();
     }
 
     private static void awaitLevel(LocalNode node) {
