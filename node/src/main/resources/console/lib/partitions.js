@@ -77,7 +77,7 @@ export class PartitionStates {
 /** The leader knows the end of the log. If there is none, the replica with the longest log does. */
 function add(states, node, status) {
   const { partition: { topic, partition }, role, logStartOffset, highWatermark, stableOffset, oldestTransaction, bytesOnDisk, damage, tier } = status;
-  // Nodes of older versions do not count.
+  // A node counts only if the request names topics.
   const records = Number(status.records ?? minus(highWatermark, logStartOffset) - Number(status.skippedOffsets ?? 0));
   const isUpperBound = status.records === undefined || status.recordsIsUpperBound;
   const key = `${topic}/${partition}`;

@@ -18,7 +18,7 @@ export default function open(page) {
 
   const reload = page.every(10, async (signal) => {
     [users, permissions] = await Promise.all([
-      list('/v1/users', 'users', {}, signal), list('/v1/permissions', 'permissions', { withSubjects: true }, signal)]);
+      list('/v1/users', 'users', {}, signal), list('/v1/permissions', 'permissions', {}, signal)]);
   });
 
   const check = async (event) => {

@@ -441,6 +441,7 @@ class ArchitectureTest {
                 "health",
                 "placement",
                 "replica",
+                "upgrade",
                 "metadata",
                 "peer",
                 "tls",

@@ -65,6 +65,15 @@ class ExchangePermissionsIT extends HealthyCluster {
     }
 
     @Test
+    void shouldListThePermissionsOnExchangesAndSubjects() {
+        grant("publish exchange listed");
+        grant("publish subject listed.*");
+
+        assertThat(administrator.get(1, "/v1/permissions?grantee=" + name).json().findValuesAsText("resource"))
+                .containsExactlyInAnyOrder("listed", "listed.*");
+    }
+
+    @Test
     void shouldNotOpenAForeignTopicToAQueueWithItsName() {
         client.topics().create("salaries", 1, 1);
 

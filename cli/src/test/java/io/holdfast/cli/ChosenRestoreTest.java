@@ -639,29 +639,6 @@ class ChosenRestoreTest {
         }
     }
 
-    @Test
-    void shouldRemoveOnlyTheExceededLimitsInAClusterThatCanHaveOlderNodes(@TempDir Path data) throws Exception {
-        Instant at = backUpFinishedJobs();
-        backUpReplacedRecords();
-        try (Node old = OneNode.start(
-                        FixturesTest.unzip(data, 4, "ratis-stopped"), OneNode.newHost(), "partitions.engine=ratis");
-                HoldfastClient restored = HoldfastClient.connect(old.address())) {
-            String restore = "backup restore " + folder + " -a " + old.address();
-
-            assertThat(CommandRun.of((restore + " --topic=larger --topic=fitting").split(" "))
-                            .out())
-                    .asString(UTF_8)
-                    .contains("holdfast topic update larger --retain-bytes 3000");
-            assertThat(restored.topics().get("larger").config().retainBytes()).isZero();
-            assertThat(restored.topics().get("fitting").config().retainBytes()).isEqualTo(1_000_000);
-            assertThat(StoredState.values(restored, "larger")).hasSize(4);
-            assertThat(CommandRun.of((restore + " --topic=work=copy --at=" + at).split(" "))
-                            .out())
-                    .asString(UTF_8)
-                    .contains("holdfast topic update copy --retain-records 3");
-        }
-    }
-
     /** Two topics with two keys in four records. Those of the topic "larger" exceed its limit. */
     private void backUpReplacedRecords() throws IOException {
         Map.of("larger", 987_654_321L, "fitting", 1_000_000L).forEach((topic, bytes) -> {

@@ -184,7 +184,7 @@ public final class BackupAdmin {
      * @param batches at least one, in order. At most 65,535 offsets are left out before each
      * @return offset after the last record
      * @throws HoldfastException EXPECTED_OFFSET_MISMATCH if the partition ends at another offset; RECORD_TOO_LARGE if several batches,
-     *     with 64 bytes more for each, exceed the node's limit for a batch; INVALID_REQUEST below feature level 3
+     *     with 64 bytes more for each, exceed the node's limit for a batch
      */
     public long restore(TopicPartition partition, long from, List<RestoredBatch> batches) {
         return restore(

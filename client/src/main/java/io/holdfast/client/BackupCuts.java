@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Takes a {@link BackupCut}, and puts its parts back. Needs feature level 3. To take a cut, a user must be permitted to read all topics.
+ * Takes a {@link BackupCut}, and puts its parts back. To take a cut, a user must be permitted to read all topics.
  * Methods block and throw {@link HoldfastException}. Thread-safe.
  */
 public final class BackupCuts {
@@ -125,7 +125,7 @@ public final class BackupCuts {
 
     /**
      * The same with the state of the relay, if that is not empty. Each queue then gets only the records that it lacks, also through bindings
-     * that were removed meanwhile. Restore the queues first. The state needs feature level 4, and the permission to alter the cluster.
+     * that were removed meanwhile. Restore the queues first. The state needs the permission to alter the cluster.
      */
     public void restoreUnrelayed(TopicPartition partition, List<Long> ranges, byte[] relayState) {
         restore(partition, unrelayed(ranges).setRelayState(ByteString.copyFrom(relayState)));

@@ -48,20 +48,6 @@ public final class ExchangeAdmin {
         this.calls = calls;
     }
 
-    /** False if the nodes have a version without exchanges. */
-    public boolean isAvailable() {
-        try {
-            repeat(service -> service.listNamespaces(
-                    ListNamespacesRequest.newBuilder().setPageSize(1).build()));
-            return true;
-        } catch (HoldfastException e) {
-            if (e.reason() != ErrorReason.INVALID_REQUEST) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
     /** A new namespace has the standard exchanges, such as {@code amq.direct}. */
     public void declareNamespace(String name) {
         repeat(service -> service.declareNamespace(

@@ -48,8 +48,6 @@ final class GroupMembership implements AutoCloseable {
     private String memberId = "";
     private Map<TopicPartition, Owned> owned = Map.of();
     private long seenVersion;
-    /** False after a refusal, because a node of version 0.3 does not know the field. */
-    private boolean namesPollTimeout = true;
 
     private long sessionNanos = SESSION_NANOS_FIRST;
     private long validUntilNanos;
@@ -208,12 +206,9 @@ final class GroupMembership implements AutoCloseable {
 
     private HeartbeatRequest request() {
         long waitMs = Math.min(WAIT_MAX.toMillis(), TimeUnit.NANOSECONDS.toMillis(sessionNanos) / 3);
-        HeartbeatRequest.Builder request = HeartbeatRequest.newBuilder();
-        if (namesPollTimeout) {
-            request.setProcessingTimeout(
-                    Durations.fromNanos(settings.pollTimeout().toNanos()));
-        }
-        return request.setGroup(settings.group())
+        return HeartbeatRequest.newBuilder()
+                .setProcessingTimeout(Durations.fromNanos(settings.pollTimeout().toNanos()))
+                .setGroup(settings.group())
                 .setMemberId(memberId)
                 .setJoin(seenVersion == 0)
                 .addAllTopics(settings.topics())
@@ -257,8 +252,6 @@ final class GroupMembership implements AutoCloseable {
             }
             if (why.reason() == ErrorReason.MEMBER_FENCED || why.reason() == ErrorReason.GROUP_NOT_FOUND) {
                 beginAgain();
-            } else if (why.reason() == ErrorReason.INVALID_REQUEST && namesPollTimeout) {
-                namesPollTimeout = false;
             } else if (!why.isRetryable() && why.reason() != ErrorReason.INSTANCE_IN_USE) {
                 failure = why;
                 closed = true;

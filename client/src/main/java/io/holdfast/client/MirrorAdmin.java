@@ -29,7 +29,6 @@ import io.holdfast.v1.DescribeMirrorResponse;
 import io.holdfast.v1.DiscardDivergedRequest;
 import io.holdfast.v1.ExportOffsetsRequest;
 import io.holdfast.v1.FollowSourceRequest;
-import io.holdfast.v1.MirrorPartition;
 import io.holdfast.v1.MirrorRole;
 import io.holdfast.v1.MirrorServiceGrpc;
 import io.holdfast.v1.QueueGroupCut;
@@ -42,7 +41,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -87,22 +85,13 @@ public final class MirrorAdmin {
 
     /** For each partition, the offset before which the limits of age and size delete records after a promotion; -1 if it does not answer. */
     public List<Long> retainedFrom(String topic) {
-        return withRetention(topic)
-                .map(one -> one.hasError() ? -1 : one.getRetainedFrom())
-                .toList();
-    }
-
-    /** Whether the limit of size would delete records that the limit of age keeps, or a partition does not answer. */
-    public boolean mayExceedSizeLimit(String topic) {
-        return withRetention(topic).anyMatch(one -> one.hasError() || one.getExceedsSizeLimit());
-    }
-
-    private Stream<MirrorPartition> withRetention(String topic) {
         DescribeMirrorRequest request = DescribeMirrorRequest.newBuilder()
                 .setTopic(topic)
                 .setWithRetention(true)
                 .build();
-        return call(service -> service.describeMirror(request)).getPartitionsList().stream();
+        return call(service -> service.describeMirror(request)).getPartitionsList().stream()
+                .map(one -> one.hasError() ? -1 : one.getRetainedFrom())
+                .toList();
     }
 
     /** Of all consumer groups. */
@@ -161,22 +150,13 @@ public final class MirrorAdmin {
 
     /** Gives the mirror of a stream other settings than its source has. Call it during a promotion, or a running mirror undoes it. */
     public void configureStream(MirroredTopic mirror, StreamConfig stream) {
-        configure(mirror, config -> config.setStream(StreamMessages.toProto(stream)));
-    }
-
-    /** Like {@link #configureStream}, for the {@code retainBytes} of any other topic. */
-    public void removeSizeLimit(MirroredTopic mirror) {
-        configure(mirror, config -> config.clearRetainBytes());
-    }
-
-    private void configure(MirroredTopic mirror, Consumer<io.holdfast.v1.TopicConfig.Builder> change) {
         FollowSourceRequest.Builder request = FollowSourceRequest.newBuilder()
                 .setTopic(mirror.name())
                 .setEpoch(mirror.status().epoch())
                 .setSource(mirror.status().source())
                 .addAllQueueGroups(mirror.status().queueGroups())
                 .setDefinition(ProjectBackups.parse(TopicDefinition.parser(), mirror.definition()));
-        change.accept(request.getDefinitionBuilder().getConfigBuilder());
+        request.getDefinitionBuilder().getConfigBuilder().setStream(StreamMessages.toProto(stream));
         call(service -> service.followSource(request.build()));
     }
 
@@ -326,7 +306,7 @@ public final class MirrorAdmin {
     }
 
     /**
-     * Adds the scheduled records that a partition lacks. The ids that they have at the source also cancel them here. Needs feature level 4.
+     * Adds the scheduled records that a partition lacks. The ids that they have at the source also cancel them here.
      *
      * @param records at most 100, and about 1 MiB unless there is only one
      */
@@ -360,7 +340,7 @@ public final class MirrorAdmin {
         return response.getTopic().getTopicId() == topic.id() ? numbers : Map.of();
     }
 
-    /** Replaces the {@link #numbers} of a partition. A promotion keeps those whose records the log has. Needs feature level 4. */
+    /** Replaces the {@link #numbers} of a partition. A promotion keeps those whose records the log has. */
     public void copyNumbers(MirrorStatus target, int partition, byte[] numbers) {
         call(service -> service.copyNumbers(CopyNumbersRequest.newBuilder()
                 .setEpoch(target.epoch())
@@ -369,14 +349,14 @@ public final class MirrorAdmin {
                 .build()));
     }
 
-    /** Like {@link BackupAdmin#restoreRetained}, but they replace other messages, and count as copies. Needs feature level 4. */
+    /** Like {@link BackupAdmin#restoreRetained}, but they replace other messages, and count as copies. */
     public int copyRetained(List<byte[]> messages) {
         return new BackupAdmin(calls).restoreRetained(messages, true);
     }
 
     /**
      * Like {@link BackupAdmin#restoreSessions(List, List)}, but they replace sessions, unless these are connected or have had a later
-     * connection. Needs feature level 4.
+     * connection.
      */
     public int copySessions(List<byte[]> sessions, List<Long> sourceTopicIds) {
         return new BackupAdmin(calls).restoreSessions(sessions, sourceTopicIds, true);

@@ -36,7 +36,7 @@ public record MirroredTopic(
      * @param promotedAt where it ended at its last promotion, before it skipped ahead
      * @param missed offsets that the source deleted before they were copied
      * @param leader an address
-     * @param scheduled the number of scheduled records; 0 from nodes of version 0.2
+     * @param scheduled the number of scheduled records
      * @param relayState see {@link BackupCut.Partition}
      * @param kept a mirror keeps all records from this offset on, because they are not compacted yet or can wait for a bound queue
      * @param localStart a copy moves only earlier records to its tier, because queue groups can need the others

@@ -36,10 +36,6 @@ public final class NumberedProducer {
                 .build();
         OpenProducerResponse opened =
                 calls.repeat(LogServiceGrpc::newBlockingStub, service -> service.openProducer(request));
-        if (!opened.hasLastNumber()) {
-            throw HoldfastException.notApplied(
-                    ErrorReason.INVALID_REQUEST, "upgrade the nodes: numbered records need feature level 4");
-        }
         lastNumber = opened.getLastNumber();
         producer = Sequence.newBuilder()
                 .setProducerId(opened.getProducerId())

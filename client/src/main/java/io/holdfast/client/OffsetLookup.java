@@ -32,10 +32,10 @@ final class OffsetLookup {
                 .toList();
     }
 
-    /** How many records before a position the logs have together. If a node sends no count, the offset is an upper bound. */
+    /** How many records before a position the logs have together. */
     long countBefore(List<TopicPartition> partitions, Position at) {
         return lookUp(request(partitions, at).setCountRecords(true).build()).stream()
-                .mapToLong(end -> end.hasRecordsBefore() ? end.getRecordsBefore() : end.getOffset())
+                .mapToLong(PartitionOffset::getRecordsBefore)
                 .sum();
     }
 

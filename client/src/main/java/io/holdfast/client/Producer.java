@@ -153,7 +153,7 @@ public final class Producer implements AutoCloseable {
      *
      * @param group the producers that share your database
      * @param record without a delivery time. It gets a random message id if it has none. Use each id for only one database transaction
-     * @return if it fails, do not commit your database. A cluster below feature level 4 refuses the record
+     * @return if it fails, do not commit your database
      */
     public CompletableFuture<PreparedRecord> prepare(String group, ProducerRecord record) {
         PreparedSend prepared = new PreparedSend(group, record, unstored);

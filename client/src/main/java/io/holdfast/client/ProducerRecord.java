@@ -102,7 +102,7 @@ public record ProducerRecord(
 
     /** A listed record already has a group, which this one replaces. */
     ProducerRecord preparedBy(String group) {
-        if (header(HeaderNames.DELIVER_AT_MS) != null) { // an older node would deliver the record at that time
+        if (header(HeaderNames.DELIVER_AT_MS) != null) {
             throw HoldfastException.notApplied(
                     ErrorReason.INVALID_REQUEST,
                     "remove the header " + HeaderNames.DELIVER_AT_MS + ": a prepared record has no delivery time");

@@ -190,7 +190,7 @@ public final class QueueLeases {
 
     /**
      * Accepts records without their lease tokens, whoever holds them, and also after their leases have ended. A record that was never
-     * delivered stays in the queue. Needs feature level 4.
+     * delivered stays in the queue.
      *
      * @param isCumulative also accepts all earlier records of their partitions that were delivered
      * @return one result for each record, in order

@@ -20,7 +20,7 @@ public enum QueueOrder {
     KEYED_PARK_FAILED,
     /**
      * The members share the keys. Each gets all records of its keys, in order and many at a time. A key moves to another member when its
-     * earlier records are settled. Needs feature level 3.
+     * earlier records are settled.
      */
     STICKY
 }

@@ -7,6 +7,6 @@ public enum QueuePriority {
     STRICT,
     /** Of each priority, twice as many records are leased as of the next lower one. */
     WEIGHTED,
-    /** As a quorum queue of RabbitMQ 4, among all records: after two with a priority above 4, the oldest follows. Needs feature level 3. */
+    /** As a quorum queue of RabbitMQ 4, among all records: after two with a priority above 4, the oldest follows. */
     QUORUM
 }

@@ -39,7 +39,7 @@ public final class SecurityAdmin {
     /**
      * Creates a user. It may do nothing until it has permissions.
      *
-     * @param name 1 to 100 characters of a-z A-Z 0-9 . _ - @. From feature level 2 on: up to 255, and also : | / + = # ' ~
+     * @param name 1 to 255 characters of a-z A-Z 0-9 . _ - @ : | / + = # ' ~
      * @param password at least 8 characters; null for a user that has a certificate or API keys
      * @throws HoldfastException USER_EXISTS if there is a user with this name
      */
@@ -132,7 +132,7 @@ public final class SecurityAdmin {
     public List<Permission> permissions(@Nullable String grantee) {
         return list(ListPermissionsRequest.newBuilder()
                 .setGrantee(grantee == null ? "" : grantee)
-                .setWithSubjects(true));
+                .setWithSubjects(true)); // for nodes of version 0.4
     }
 
     /** The permissions that allow something, with those who have them. Administrators need none and are not among them. */
@@ -169,11 +169,7 @@ public final class SecurityAdmin {
     public boolean seesAll(Permission.ResourceType type) {
         CheckPermissionResponse response =
                 ask(null, Permission.Action.DESCRIBE, type, type == Permission.ResourceType.CLUSTER ? "" : "*");
-        // Nodes of version 0.1 do not send unenforced. They answer a caller without a name only if they enforce
-        // nothing.
-        return response.getAllowed()
-                || response.getUnenforced()
-                || response.getUser().isEmpty();
+        return response.getAllowed() || response.getUnenforced();
     }
 
     /** The name of the client's own user; empty if it has none. */

@@ -53,7 +53,7 @@ public final class StreamBackups {
                 .getApplied();
     }
 
-    /** The highest number of records that one subject has. 0 if the leader has version 0.3. */
+    /** The highest number of records that one subject has. */
     public long subjectRecordsMost(String stream) {
         DescribeStreamRequest request = DescribeStreamRequest.newBuilder()
                 .setTopic(stream)

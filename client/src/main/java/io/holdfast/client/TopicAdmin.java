@@ -17,7 +17,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -80,19 +79,12 @@ public final class TopicAdmin {
      * config.retainFor(Duration.ofDays(7)))}.
      */
     public Topic update(String name, Consumer<TopicConfig.Builder> change) {
-        return updateLatest(name, before -> {
-            TopicConfig.Builder config = before.config().toBuilder();
-            change.accept(config);
-            return update(before, config.build());
-        });
-    }
-
-    /** @param update must expect the version of the topic that it gets */
-    private Topic updateLatest(String name, UnaryOperator<Topic> update) {
         while (true) {
             Topic before = get(name, true);
+            TopicConfig.Builder config = before.config().toBuilder();
+            change.accept(config);
             try {
-                return update.apply(before);
+                return update(before, config.build());
             } catch (HoldfastException e) {
                 if (e.reason() != ErrorReason.VERSION_MISMATCH) {
                     throw e;
@@ -123,22 +115,19 @@ public final class TopicAdmin {
      *     that of the topic
      */
     public Topic update(String name, TopicConfig config) {
-        return updateLatest(name, before -> update(replacement(before, config).build()));
+        return update(replacement(name, config).build());
     }
 
     /** Throws what {@link #update(String, TopicConfig)} would throw, and changes nothing. */
     public void validateUpdate(String name, TopicConfig config) {
-        updateLatest(
-                name,
-                before -> update(replacement(before, config).setPlanOnly(true).build()));
+        update(replacement(name, config).setPlanOnly(true).build());
     }
 
-    private static UpdateTopicRequest.Builder replacement(Topic before, TopicConfig config) {
+    private static UpdateTopicRequest.Builder replacement(String name, TopicConfig config) {
         return UpdateTopicRequest.newBuilder()
-                .setName(before.name())
-                .setExpectedVersion(before.version())
+                .setName(name)
                 .setConfig(TopicMessages.toProto(config))
-                .setUpdateMask(TopicMessages.allSettings(config, before.config()));
+                .setUpdateMask(TopicMessages.allSettings(config));
     }
 
     private Topic update(UpdateTopicRequest request) {

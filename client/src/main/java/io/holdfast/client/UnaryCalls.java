@@ -6,9 +6,7 @@ import io.grpc.stub.AbstractBlockingStub;
 import io.grpc.stub.AbstractStub;
 import io.holdfast.client.grpc.GrpcErrors;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -94,7 +92,6 @@ final class UnaryCalls {
         String better = first;
         boolean maybeDone = false;
         HoldfastException refusal = null;
-        Set<String> older = new HashSet<>();
         while (true) {
             List<String> addresses = connections.known();
             String address = better != null ? better : preferredOf(addresses);
@@ -105,15 +102,7 @@ final class UnaryCalls {
                 throw maybeDone ? end.afterUnknown() : end;
             } catch (StatusRuntimeException e) {
                 if (e.getStatus().getCode() == io.grpc.Status.Code.UNIMPLEMENTED) {
-                    older.add(address); // during an upgrade, another node may have the call
-                    better = addresses.stream()
-                            .filter(other -> !older.contains(other))
-                            .findFirst()
-                            .orElse(null);
-                    if (better == null || System.nanoTime() > deadline) {
-                        throw maybeDone ? tooOld(address, e).afterUnknown() : tooOld(address, e);
-                    }
-                    continue;
+                    throw maybeDone ? tooOld(address, e).afterUnknown() : tooOld(address, e);
                 }
                 HoldfastException failure = GrpcErrors.of(e);
                 if (failure.isRetryable() && (better == null || better.equals(preferredOf(addresses)))) {

@@ -29,7 +29,6 @@ import io.holdfast.node.health.DiskWatch;
 import io.holdfast.node.metadata.ClusterFormation;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
-import io.holdfast.node.metadata.UnmigratedNodes;
 import io.holdfast.node.placement.EngineMove;
 import io.holdfast.node.placement.EngineMover;
 import io.holdfast.node.placement.HandOvers;
@@ -44,6 +43,7 @@ import io.holdfast.node.replica.ReplicaRecoveries;
 import io.holdfast.node.replica.ReplicaSeals;
 import io.holdfast.node.replica.RoomRules;
 import io.holdfast.node.tier.TierStores;
+import io.holdfast.node.upgrade.UnmigratedNodes;
 import io.holdfast.record.WallClock;
 import io.holdfast.storage.journal.JournalHealth;
 import io.holdfast.storage.journal.JournalSettings;
@@ -271,7 +271,6 @@ final class NodeGroups {
                         WallClock::millis,
                         base.registry.histogram("holdfast.schedule.lateness.millis")::update),
                 objects,
-                topicId -> state.image().topicIncludingDeleted(topicId),
-                level -> state.image().supports(level));
+                topicId -> state.image().topicIncludingDeleted(topicId));
     }
 }

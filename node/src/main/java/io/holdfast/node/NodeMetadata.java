@@ -6,15 +6,15 @@ import io.holdfast.consensus.raft.GroupHost;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.metadata.ClusterFormation;
 import io.holdfast.node.metadata.ClusterState;
-import io.holdfast.node.metadata.LevelMigration;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.metadata.MetadataFolder;
 import io.holdfast.node.metadata.MetadataFollower;
 import io.holdfast.node.metadata.MetadataOpening;
 import io.holdfast.node.metadata.MetadataRepair;
 import io.holdfast.node.metadata.NodeRegistration;
-import io.holdfast.node.metadata.UnmigratedNodes;
 import io.holdfast.node.peer.RemoteCheckpoints;
+import io.holdfast.node.upgrade.LevelMigration;
+import io.holdfast.node.upgrade.UnmigratedNodes;
 import java.io.IOException;
 import java.util.function.IntFunction;
 

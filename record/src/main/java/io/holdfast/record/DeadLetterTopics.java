@@ -22,7 +22,7 @@ public final class DeadLetterTopics {
         return hasDigest(topic, group) ? whole(topic, digest(group)) : whole(topic, group);
     }
 
-    public static boolean hasDigest(String topic, String group) {
+    private static boolean hasDigest(String topic, String group) {
         return whole(topic, group).length() > TopicNames.CHARACTERS_MAX;
     }
 

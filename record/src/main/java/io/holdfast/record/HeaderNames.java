@@ -19,7 +19,7 @@ public final class HeaderNames {
 
     /**
      * Tells apart records with the same {@link #MESSAGE_ID}, for clients that keep the id in an object that a program uses again. A dedup
-     * window compares both. From feature level 5 on, a prepared record with this header is never taken for a repeat.
+     * window compares both. A prepared record with this header is never taken for a repeat.
      */
     public static final String ID_VARIANT = "holdfast-id-variant";
     /** Priority for queue groups that consider it: one digit, or up to 255 for a group with a highest priority. Higher ones come first. */

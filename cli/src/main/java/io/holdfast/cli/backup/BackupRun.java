@@ -1,5 +1,6 @@
 package io.holdfast.cli.backup;
 
+import io.holdfast.cli.copy.ClusterLevel;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.backup.Snapshot.ItemsPart;
 import io.holdfast.cli.backup.Snapshot.Range;
@@ -49,8 +50,6 @@ final class BackupRun {
     private static final long SHORT_PASS_BYTES = 64 << 20;
     /** A topic that keeps tombstones for less time could lose one between two passes, so it is copied only after the cut. */
     private static final Duration LASTING_TOMBSTONES = Duration.ofDays(1);
-    /** Below this feature level there are no snapshots, sessions or retained messages, and a node may not know their calls. */
-    private static final int SESSIONS_LEVEL = FeatureLevel.SECOND;
 
     private final HoldfastClient client;
     private final BackupFolder folder;
@@ -89,17 +88,19 @@ final class BackupRun {
 
     /** @param fromAnyReplica whether the client is connected to any replica */
     Snapshot run(boolean mayBePartial, boolean fromAnyReplica) throws IOException {
-        boolean partial = isPartial(mayBePartial);
-        int level = client.cluster().describe().featureLevel();
-        List<Snapshot> earlier = folder.list();
+        if (!fromAnyReplica) { // the metadata of a survivor can be older than the level
+ClusterLevel.checkServed(client);
+}
+boolean partial = isPartial(mayBePartial);
+List<Snapshot> earlier = folder.list();
         copyAhead(earlier);
-        try (CutSource source = fromAnyReplica ? new SurvivorCut(client, copier, earlier) : source(level)) {
+        try (CutSource source = fromAnyReplica ? new SurvivorCut(client, copier, earlier) : source()) {
             for (int cuts = 1; ; cuts++) {
                 try {
-                    Snapshot snapshot = snapshot(source, level >= SESSIONS_LEVEL, earlier, partial, mayBePartial);
+                    Snapshot snapshot = snapshot(source,  earlier, partial, mayBePartial);
                     hold.check();
                     folder.add(snapshot);
-                    if (level >= FeatureLevel.FOURTH && !(source instanceof AtomicCut)) {
+                    if ( !(source instanceof AtomicCut)) {
                         noteIfWithoutSchemas(snapshot);
                     }
                     return snapshot;
@@ -150,8 +151,7 @@ final class BackupRun {
                 .toList();
     }
 
-    private CutSource source(int level) {
-        if (level >= FeatureLevel.THIRD) {
+    private CutSource source() {
             try {
                 return new AtomicCut(client, copier);
             } catch (HoldfastException e) {
@@ -161,21 +161,20 @@ final class BackupRun {
                 Output.error(
                         "a transaction that commits during this backup can be partial in it, and bound queues can miss the records that wait for them: "
                                 + e.getMessage());
-            }
-        }
-        return new OrderedCut(client, copier);
+return new OrderedCut(client, copier);
+}
     }
 
     /** Sessions and snapshots of groups are positions, so they precede the cut. Retained messages can be results, so they follow it. */
     private Snapshot snapshot(
-            CutSource source, boolean hasSessions, List<Snapshot> earlier, boolean wasPartial, boolean mayBePartial)
+            CutSource source,  List<Snapshot> earlier, boolean wasPartial, boolean mayBePartial)
             throws IOException {
         String time = now();
         String id = Snapshot.id(time);
         Set<Long> olderTopics =
                 client.backups().topics().stream().map(Topic::id).collect(Collectors.toSet());
-        List<GroupSnapshotPart> groupSnapshots = hasSessions ? GroupSnapshotPart.read(client) : List.of();
-        ItemsPart sessions = hasSessions ? folder.sessions(id).write(client.backups()::exportSessions, hold) : null;
+        List<GroupSnapshotPart> groupSnapshots = GroupSnapshotPart.read(client);
+        ItemsPart sessions = folder.sessions(id).write(client.backups()::exportSessions, hold);
         ItemsPart gaps = new GapFile(client, folder).write(id, hold);
         Map<String, ScheduledPart> scheduled = new LinkedHashMap<>();
         Declarations routesBefore = routes();
@@ -190,7 +189,7 @@ final class BackupRun {
         boolean partial = isPartial(mayBePartial) || wasPartial; // a permission may have been revoked meanwhile
         ItemsPart retained = null;
         try {
-            retained = hasSessions ? folder.retained(id).write(client.backups()::exportRetained, hold) : null;
+            retained = folder.retained(id).write(client.backups()::exportRetained, hold);
         } catch (HoldfastException e) {
             requireOnlyHidden(e, mayBePartial);
             partial = true;
@@ -232,8 +231,7 @@ final class BackupRun {
     }
 
     private Declarations routes() {
-        ExchangeAdmin exchanges = client.exchanges();
-        return exchanges.isAvailable() ? Declarations.of(exchanges, List.of()) : Declarations.none();
+        return Declarations.of(client.exchanges(), List.of());
     }
 
     static String now() {

@@ -8,7 +8,7 @@ import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
 import io.holdfast.cli.copy.OriginalUsers;
 import io.holdfast.cli.copy.Part;
-import io.holdfast.cli.copy.TargetLevel;
+import io.holdfast.cli.copy.ClusterLevel;
 import io.holdfast.cli.copy.UserCopy;
 import io.holdfast.cli.declare.CreationSettings;
 import io.holdfast.client.BackupCut;
@@ -84,7 +84,7 @@ final class RestorePlan {
         if (!check.problems().isEmpty()) {
             throw new IOException(String.join("; ", check.problems()));
         }
-        TargetLevel.checkServed(client);
+        ClusterLevel.checkServed(client);
         RestorePlan plan = new RestorePlan(client, folder, choice);
         plan.addTopics(RestoredLimits.of(folder, choice, keepsRecords, plan.notes::add));
         plan.noteLeftOut();

@@ -3,7 +3,7 @@ package io.holdfast.cli.backup;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.backup.Snapshot.ItemsPart;
 import io.holdfast.cli.copy.OriginalUsers;
-import io.holdfast.cli.copy.TargetLevel;
+import io.holdfast.cli.copy.ClusterLevel;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.Grantee;
 import io.holdfast.client.HoldfastClient;
@@ -19,16 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class SavedUsers {
     private SavedUsers() {}
 
-    /** Null, and no file, if the cluster or the caller cannot give them. A request for secrets fails then. */
+    /** Null, and no file, if the caller may not read them. A request for secrets fails then. */
     static @Nullable ItemsPart write(HoldfastClient client, ItemFile file, boolean withSecrets, BackupStore.Hold hold)
             throws IOException {
-        if (TargetLevel.isBelow(client, FeatureLevel.FIFTH, true)) {
-            if (withSecrets) {
-                throw new IOException(
-                        "run holdfast cluster upgrade first: --secrets needs feature level " + FeatureLevel.FIFTH);
-            }
-            return null;
-        }
         try {
             return file.write(page -> client.security().exportGrantees(withSecrets, page), hold);
         } catch (HoldfastException e) {
@@ -48,9 +41,6 @@ final class SavedUsers {
         }
         if (!client.security().mayChangeUsers()) {
             return "that needs the permission to alter the cluster";
-        }
-        if (TargetLevel.isBelow(client, FeatureLevel.FIFTH, true)) {
-            return "they need feature level " + FeatureLevel.FIFTH;
         }
         return client.cluster().describe().id().equals(folder.cluster())
                 ? "the backup is from this cluster, which has newer ones"

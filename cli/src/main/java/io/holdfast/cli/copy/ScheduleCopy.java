@@ -27,8 +27,7 @@ public final class ScheduleCopy {
 
     static void run(HoldfastClient client, Original original, CopiedTopic topic) {
         boolean hasCopies = hasAny(topic.to());
-        // A list would activate hibernated partitions. A promotion asks all the same, because a source of version 0.2
-        // does not count.
+        // A list would activate hibernated partitions. A promotion asks all the same, because a backup has no count.
         if (!hasCopies && !hasAny(topic.from()) && !topic.isPromoting()) {
             return;
         }

@@ -89,16 +89,7 @@ public final class SchemaCopy {
         if (merged == from.changes() + to.changes()) {
             return List.of();
         }
-        List<RegistryRecord> rows = MissingSchemas.between(from, to, followed, restored);
-        boolean refusesRemovals = rows.stream().anyMatch(SchemaCopy::isRemovedVersion)
-                && target.cluster().describe().featureLevel() < FeatureLevel.FIFTH;
-        return refusesRemovals
-                ? rows.stream().filter(row -> !isRemovedVersion(row)).toList()
-                : rows;
-    }
-
-    private static boolean isRemovedVersion(RegistryRecord row) {
-        return row.hasVersion() && row.getVersion().getId() == 0;
+        return MissingSchemas.between(from, to, followed, restored);
     }
 
     private static int versions(List<RegistryRecord> rows) {

@@ -1,5 +1,6 @@
 package io.holdfast.cli.mirror;
 
+import io.holdfast.cli.copy.ClusterLevel;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.copy.Admission;
 import io.holdfast.cli.copy.Part;
@@ -15,6 +16,7 @@ record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
 
     /** Returns whether it has promoted all. A topic that fails does not hold up the others. */
     boolean run(TopicChoice choice) {
+ClusterLevel.checkServed(client);
         if (skip < Recoveries.SKIP_MIN) {
             throw new IllegalArgumentException("set --skip to at least " + Recoveries.SKIP_MIN);
         }

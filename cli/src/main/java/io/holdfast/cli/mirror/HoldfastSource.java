@@ -1,5 +1,8 @@
 package io.holdfast.cli.mirror;
 
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.client.ClusterDescription;
+import io.holdfast.cli.copy.ClusterLevel;
 import com.google.common.base.Suppliers;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.holdfast.client.BackupCut;
@@ -66,8 +69,13 @@ final class HoldfastSource implements MirrorSource {
 
     HoldfastSource(HoldfastClient client) {
         this.client = client;
-        clusterId = Suppliers.memoizeWithExpiration(
-                () -> client.cluster().describe().id(), 1, TimeUnit.MINUTES);
+        clusterId = Suppliers.memoizeWithExpiration(this::checkedClusterId, 1, TimeUnit.MINUTES);
+    }
+
+    private String checkedClusterId() {
+        ClusterDescription cluster = client.cluster().describe();
+        ClusterLevel.check(cluster.featureLevel(), FeatureLevel.FOURTH); // older nodes leave out parts of a topic
+        return cluster.id();
     }
 
     @Override
@@ -77,7 +85,7 @@ final class HoldfastSource implements MirrorSource {
 
     @Override
     public DescribedTopics describe(TopicChoice choice, Notes notes) throws IOException {
-        DescribedTopics topics = DescribedTopics.of(client, choice);
+DescribedTopics topics = DescribedTopics.of(client, choice);
         Map<TopicPartition, Tail> current = new HashMap<>();
         for (MirroredTopic topic : topics.found().values()) {
             for (int p = 0; p < topic.partitions().size(); p++) {

@@ -59,9 +59,7 @@ final class PartitionStream {
         target = described;
         check.completeAt(completeMs);
         kept = source.kept();
-        localStart = described.status().topic().config().hasLocalLimit()
-                ? source.localStart()
-                : 0; // older nodes refuse the field
+        localStart = source.localStart();
         if (!check.isVerified()) {
             return;
         }
@@ -70,7 +68,7 @@ final class PartitionStream {
             trimTo = Math.min(source.start(), queue.stored());
         }
         boolean removesByItself = SourceCheck.deletesInside(described);
-        boolean mayOffload = copy.localStart() < Math.min(localStart, copy.end());
+        boolean mayOffload = described.status().topic().config().hasLocalLimit() && copy.localStart() < Math.min(localStart, copy.end());
         isReportDue = (removesByItself && copy.kept() < Math.min(kept, copy.end()))
                 || (mayOffload && System.nanoTime() - reportedNanos >= REPORT_NANOS);
         sendSoon();

@@ -9,7 +9,7 @@ import io.holdfast.cli.TimeSpans;
 import io.holdfast.cli.copy.Admission;
 import io.holdfast.cli.copy.CopyFailures;
 import io.holdfast.cli.copy.Part;
-import io.holdfast.cli.copy.TargetLevel;
+import io.holdfast.cli.copy.ClusterLevel;
 import io.holdfast.client.HealthDescription;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -67,7 +67,7 @@ final class PlannedPromotion implements AutoCloseable {
     }
 
     void run() throws IOException, InterruptedException {
-        TargetLevel.checkServed(client);
+        ClusterLevel.checkServed(client);
         choice.in(client); // reports a wrong name
         choice.checkMatched(source.describe(choice, notes).names(), "the source");
         users.checkPossible(source, client); // before both sides are read-only

@@ -1,8 +1,10 @@
 package io.holdfast.cli.mirror;
 
+import io.holdfast.client.ErrorReason;
+import io.holdfast.client.HoldfastException;
 import com.google.common.collect.Maps;
 import io.holdfast.cli.ConnectOptions;
-import io.holdfast.cli.copy.TargetLevel;
+import io.holdfast.cli.copy.ClusterLevel;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.gateway.ForeignConnector;
@@ -106,7 +108,11 @@ final class SourceOptions {
     }
 
     private static boolean hasTier(HoldfastClient target) {
-        return !TargetLevel.isBelow(target, FeatureLevel.FIFTH, true)
-                && target.tier().status().isSet();
+        try {
+return target.tier().status().isSet();
+} catch (HoldfastException e) {
+if (e.reason() != ErrorReason.PERMISSION_DENIED) { throw e; }
+return false;
+}
     }
 }

@@ -2,7 +2,7 @@ package io.holdfast.cli.mirror;
 
 import io.holdfast.cli.Output;
 import io.holdfast.cli.copy.OriginalUsers;
-import io.holdfast.cli.copy.TargetLevel;
+import io.holdfast.cli.copy.ClusterLevel;
 import io.holdfast.cli.copy.UserCopy;
 import io.holdfast.cli.security.Grantees;
 import io.holdfast.client.ErrorReason;
@@ -35,11 +35,6 @@ enum UserChoice {
         if (secrets) {
             checkEncrypted(other, target);
         }
-        if (TargetLevel.isBelow(target, FeatureLevel.FIFTH, false)) {
-            throw new IllegalArgumentException(
-                    "run holdfast cluster upgrade on the target first: --users needs feature level "
-                            + FeatureLevel.FIFTH);
-        }
         return secrets ? WITH_SECRETS : WITHOUT_SECRETS;
     }
 
@@ -64,7 +59,7 @@ enum UserChoice {
     /** What the target has got from this source so far, as far as the caller may see. */
     static UserChoice asCopied(MirrorSource source, HoldfastClient target) {
         HoldfastClient other = source.client();
-        if (other == null || TargetLevel.isBelow(target, FeatureLevel.FIFTH, true)) {
+        if (other == null ) {
             return NONE;
         }
         String cluster = other.cluster().describe().id();
@@ -90,7 +85,7 @@ enum UserChoice {
     /** Call it after a promotion. It has succeeded, so a failure here is only reported. */
     static void detach(HoldfastClient target) {
         try {
-            if (!TargetLevel.isBelow(target, FeatureLevel.FIFTH, true)) {
+            if (target.security().mayChangeUsers()) {
                 UserCopy.detach(target);
             }
         } catch (HoldfastException e) {

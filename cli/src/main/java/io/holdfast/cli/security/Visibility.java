@@ -11,12 +11,10 @@ import java.util.stream.Stream;
 public record Visibility(boolean allTopics, boolean allGroups, boolean allExchanges) {
     /** Exchanges count only in a cluster with declared queues, so that other clusters need no permission for them. */
     public static Visibility of(HoldfastClient client) {
-        ExchangeAdmin exchanges = client.exchanges();
         return new Visibility(
                 client.security().seesAll(ResourceType.TOPIC),
                 client.security().seesAll(ResourceType.GROUP),
-                !exchanges.isAvailable()
-                        || exchanges.queues(ExchangeAdmin.ALL_NAMESPACES).isEmpty()
+                client.exchanges().queues(ExchangeAdmin.ALL_NAMESPACES).isEmpty()
                         || client.security().seesAll(ResourceType.EXCHANGE));
     }
 

@@ -52,7 +52,7 @@ public final class ClusterMessages {
                         facts.getDiskBytes(),
                         facts.getDiskFreeBytes(),
                         facts.getDiskFull()),
-                Math.max(cluster.getFeatureLevel(), cluster.getHighestFeatureLevel()));
+                cluster.getHighestFeatureLevel());
     }
 
     private static NodeDescription fromProto(NodeStatus status) {

@@ -84,9 +84,7 @@ public final class MirrorMessages {
                 one.getLeaderAddress(),
                 one.getScheduled(),
                 one.getRelayState().toByteArray(),
-                one.hasKeptOffset()
-                        ? one.getKeptOffset()
-                        : one.getUnrelayedCount() > 0 ? one.getUnrelayed(0) : one.getStableOffset(),
+                one.getKeptOffset(),
                 one.getLocalStartOffset());
     }
 

@@ -33,10 +33,6 @@ public final class ScheduleMessages {
     }
 
     public static PreparedPage prepared(String topic, ListScheduledResponse response) {
-        if (response.getRecordsList().stream().anyMatch(one -> !one.hasPrepareTime())) {
-            // A backup also asks nodes before version 0.3, which ignore the kind.
-            return new PreparedPage(List.of(), "", 0);
-        }
         return new PreparedPage(
                 response.getRecordsList().stream()
                         .map(one -> prepared(topic, one))

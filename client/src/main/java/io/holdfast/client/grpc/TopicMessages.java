@@ -19,17 +19,9 @@ import java.util.function.Predicate;
 public final class TopicMessages {
     private TopicMessages() {}
 
-    /**
-     * Names each setting, but those that the creation decides only if they are set.
-     *
-     * @param present nodes of version 0.3 refuse the names of the local limits, so these are named only if they are or become set
-     */
-    public static FieldMask allSettings(TopicConfig config, TopicConfig present) {
+    /** Names each setting, but those that the creation decides only if they are set. */
+    public static FieldMask allSettings(TopicConfig config) {
         return mask(field -> switch (field.getNumber()) {
-            case io.holdfast.v1.TopicConfig.RETAIN_LOCAL_FOR_FIELD_NUMBER ->
-                config.retainLocalFor() != null || present.retainLocalFor() != null;
-            case io.holdfast.v1.TopicConfig.RETAIN_LOCAL_BYTES_FIELD_NUMBER ->
-                config.retainLocalBytes() != null || present.retainLocalBytes() != null;
             case io.holdfast.v1.TopicConfig.PARTITIONER_FIELD_NUMBER -> config.partitioner() != Partitioner.RANGES;
             case io.holdfast.v1.TopicConfig.STREAM_FIELD_NUMBER -> config.stream() != null;
             case io.holdfast.v1.TopicConfig.EPHEMERAL_FIELD_NUMBER -> config.ephemeral();

@@ -265,7 +265,7 @@ public final class ConsumerGroupCoordinator {
     }
 
     /**
-     * Stores the members that assign partitions among themselves. Needs feature level 5.
+     * Stores the members that assign partitions among themselves.
      *
      * @param term in which the caller has read the group's generation. The call fails in any other
      * @param config for the group, if it does not exist

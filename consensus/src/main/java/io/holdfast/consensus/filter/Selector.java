@@ -13,9 +13,6 @@ public final class Selector {
     /** As in OpenWire. Camel's selector for replies grows with its open requests. */
     public static final int CHARACTERS_MAX = 32_767;
 
-    /** Nodes below feature level 5 cannot parse a longer one. */
-    public static final int FOURTH_LEVEL_CHARACTERS_MAX = 8192;
-
     /** Of parentheses and operators within each other. */
     static final int DEPTH_MAX = 64;
 

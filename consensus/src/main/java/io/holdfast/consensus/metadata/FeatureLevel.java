@@ -37,7 +37,7 @@ public final class FeatureLevel {
     public static final int FIFTH = 5;
 
     /** The lowest level at which a node opens partitions and serves clients. Only code that applies commands or reads files knows lower ones. */
-    public static final int SERVED = FOURTH;
+    public static final int SERVED = FIFTH;
 
     private FeatureLevel() {}
 

@@ -1,7 +1,6 @@
 package io.holdfast.consensus.partition;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.proposal.RestoredBatches;
 import io.holdfast.internal.v1.MirrorCopy;
 import io.holdfast.internal.v1.MirrorDiscard;
@@ -15,9 +14,7 @@ import io.holdfast.internal.v1.TrimCommand;
 import io.holdfast.v1.ErrorReason;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -27,12 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogCommands {
     private final PartitionReplica replica;
-    private final IntPredicate supports;
 
-    /** @param supports whether the cluster has a feature level. Commands lack the fields of higher levels */
-    LogCommands(PartitionReplica replica, IntPredicate supports) {
+    LogCommands(PartitionReplica replica) {
         this.replica = replica;
-        this.supports = supports;
     }
 
     /** Deletes the records before this offset. See {@link #trim(TrimCommand)}. */
@@ -48,13 +42,8 @@ public final class LogCommands {
             return CompletableFuture.failedFuture(outOfRange);
         }
         TrimCommand.Builder command = trim.toBuilder();
-        gapBefore(trim.getBeforeOffset()).ifPresent(command::setGapFrom);
+        replica.log().gapBefore(trim.getBeforeOffset()).ifPresent(command::setGapFrom);
         return propose(entry -> entry.setTrim(command)).thenApply(PartitionReply::getLogStartOffset);
-    }
-
-    /** Where the {@link TrimmedGap} begins if the log starts at this offset. */
-    private OptionalLong gapBefore(long start) {
-        return supports.test(FeatureLevel.FIFTH) ? replica.log().gapBefore(start) : OptionalLong.empty();
     }
 
     /** @throws Refusal unless readers can reach this offset */
@@ -86,7 +75,7 @@ public final class LogCommands {
     }
 
     /**
-     * Appends batches from a backup: from feature level 5 on, either all of them or none. The log must end at {@code firstOffset} or be empty.
+     * Appends batches from a backup: either all of them or none. The log must end at {@code firstOffset} or be empty.
      *
      * @param skipFrom if the log ends at this offset, it skips to {@code firstOffset}; null if no gap is allowed
      * @param appendMs when the batches were first appended
@@ -94,11 +83,10 @@ public final class LogCommands {
      */
     public CompletableFuture<Long> restore(
             @Nullable Long skipFrom, long firstOffset, long appendMs, List<RestoredBatches.Placed> batches) {
-        boolean stopsAtRefusal = supports.test(FeatureLevel.FIFTH);
         return replica.activate()
                 .thenCompose(ok -> replica.writes()
                         .propose(RestoredBatches.entry(
-                                replica.writes().encoder(), skipFrom, firstOffset, appendMs, batches, stopsAtRefusal)))
+                                replica.writes().encoder(), skipFrom, firstOffset, appendMs, batches)))
                 .thenApply(RestoredBatches::end);
     }
 
@@ -117,7 +105,7 @@ public final class LogCommands {
      */
     public CompletableFuture<Long> copy(MirrorCopy copy, List<RestoredBatches.Placed> batches, long liveFromMs) {
         MirrorCopy.Builder command = copy.toBuilder();
-        gapBefore(copy.getStartOffset()).ifPresent(command::setGapFrom);
+        replica.log().gapBefore(copy.getStartOffset()).ifPresent(command::setGapFrom);
         return replica.activate()
                 .thenCompose(ok -> replica.writes()
                         .propose(RestoredBatches.entry(

@@ -42,7 +42,6 @@ import io.holdfast.internal.v1.TopicRow;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -55,15 +54,13 @@ import org.jspecify.annotations.Nullable;
  * @param schedules the same for scheduled records
  * @param objects downloads from the tier, for all partitions
  * @param topics finds a topic in the metadata of the node, by its id
- * @param supports whether the cluster has a feature level, as far as the node knows
  */
 public record PartitionComponents(
         QueueResources queues,
         ConsumerGroupResources consumerGroups,
         ScheduleResources schedules,
         ObjectCache objects,
-        LongFunction<@Nullable TopicRow> topics,
-        IntPredicate supports) {
+        LongFunction<@Nullable TopicRow> topics) {
     static final List<TableType<?>> TABLES = List.of(
             ProducerTable.TYPE,
             QueueTable.TYPE,

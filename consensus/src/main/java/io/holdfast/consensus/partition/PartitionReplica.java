@@ -92,7 +92,7 @@ public final class PartitionReplica implements Replica {
             PartitionComponents components,
             Consumer<String> onDamage) {
         this.log = new ReplicaLog(this, onDamage);
-        this.commands = new LogCommands(this, components.supports());
+        this.commands = new LogCommands(this);
         this.group = group;
         this.lifecycle = new ReplicaLifecycle(group, hibernatedLog, isHibernated);
         this.addressOf = addressOf;

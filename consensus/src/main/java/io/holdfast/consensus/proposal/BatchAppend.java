@@ -123,7 +123,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             return with(copy -> copy.isScheduledInPayload = isInPayload);
         }
 
-        /** Whether a prepared record is stored even if it looks like a repeat. Needs feature level 5. */
+        /** Whether a prepared record is stored even if it looks like a repeat. */
         public Terms withNewPrepared(boolean isNew) {
             return with(copy -> copy.isNewPrepared = isNew);
         }

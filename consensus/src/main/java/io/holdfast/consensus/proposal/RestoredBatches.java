@@ -21,19 +21,11 @@ public final class RestoredBatches {
     /** @param gapBefore number of offsets before the batch that get no records */
     public record Placed(ByteBuffer bytes, int gapBefore, long appendMs) {}
 
-    /**
-     * @param skipFrom if the log ends at this offset, it skips to {@code firstOffset}; null if no gap is allowed
-     * @param stopsAtRefusal needs feature level 5. Without it, a log that ends at a later batch takes the batches from that one on
-     */
+    /** @param skipFrom if the log ends at this offset, it skips to {@code firstOffset}; null if no gap is allowed */
     public static NewEntry entry(
-            EntryEncoder encoder,
-            @Nullable Long skipFrom,
-            long firstOffset,
-            long appendMs,
-            List<Placed> batches,
-            boolean stopsAtRefusal) {
+            EntryEncoder encoder, @Nullable Long skipFrom, long firstOffset, long appendMs, List<Placed> batches) {
         AppendCommand.Builder append =
-                AppendCommand.newBuilder().setBeginOffset(firstOffset).setStopsAtRefusal(stopsAtRefusal);
+                AppendCommand.newBuilder().setBeginOffset(firstOffset).setStopsAtRefusal(true);
         if (skipFrom != null) {
             append.setSkipFrom(skipFrom).setStoresGap(true);
         }

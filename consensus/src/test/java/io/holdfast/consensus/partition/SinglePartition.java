@@ -135,8 +135,7 @@ public final class SinglePartition implements Closeable {
                                 MemoryBudget.ofThisHeap().state()),
                         new ScheduleResources(timer, System::currentTimeMillis, late -> {}),
                         new ObjectCache(tier, MemoryShare.of(4 << 20), timer),
-                        topicId -> null,
-                        level -> true),
+                        topicId -> null),
                 new PartitionSettings(1 << 20, 1 << 20, 1 << 20, MemoryShare.of(1 << 20)));
     }
 

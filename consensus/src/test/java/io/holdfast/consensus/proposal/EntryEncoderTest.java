@@ -83,8 +83,8 @@ class EntryEncoderTest {
         BatchAppend large = batch("x".repeat(2 * KEPT_BYTES_MAX), Terms.NONE);
 
         NewEntry appended = keeping.encode(List.of(large), List.of());
-        NewEntry restored = RestoredBatches.entry(
-                keeping, null, 0, 1, List.of(new RestoredBatches.Placed(large.bytes(), 0, 1)), true);
+        NewEntry restored =
+                RestoredBatches.entry(keeping, null, 0, 1, List.of(new RestoredBatches.Placed(large.bytes(), 0, 1)));
 
         for (NewEntry entry : List.of(appended, restored)) {
             assertThat(entry.payload()).isEqualTo(NewEntry.IN_COMMAND);

@@ -3,7 +3,6 @@ package io.holdfast.node.admin;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Recoveries;
 import io.holdfast.consensus.raft.EntryId;
@@ -72,7 +71,7 @@ public final class LosslessRecoveries {
             }
         }
         stoppedBefore = stopped;
-        if (!due.isEmpty() && leadsMetadata.getAsBoolean() && image.supports(FeatureLevel.FIFTH)) {
+        if (!due.isEmpty() && leadsMetadata.getAsBoolean()) {
             try {
                 begin(image, due);
             } catch (CompletionException e) {

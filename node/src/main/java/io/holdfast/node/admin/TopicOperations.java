@@ -3,7 +3,6 @@ package io.holdfast.node.admin;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.memory.StateMemory;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.metadata.SubjectClaims;
@@ -270,7 +269,7 @@ public final class TopicOperations {
                 .setDeleteTopic(DeleteTopicCommand.newBuilder()
                         .setName(request.getName())
                         .setKeepForGroups(request.getKeepForGroups())
-                        .setTopicId(state.image().supports(FeatureLevel.FIFTH) ? request.getTopicId() : 0)
+                        .setTopicId(request.getTopicId())
                         .setDrains(true))
                 .build();
         return metadata.submit(command, left).thenCompose(reply -> {

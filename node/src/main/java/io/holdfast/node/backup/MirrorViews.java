@@ -211,9 +211,6 @@ final class MirrorViews {
                         request.getWithRetention()
                                 ? Retention.retainedFrom(node.state().image(), replica)
                                 : 0)
-                .setExceedsSizeLimit(request.getWithRetention()
-                        && topic != null
-                        && Retention.exceedsSizeLimit(node.state().image(), topic, replica))
                 .setLeaderAddress(node.state().apiAddress(node.state().nodeId()));
         return response.build();
     }

@@ -74,7 +74,7 @@ public final class ConfigSource {
                 }
             }
             if (!issuers.putVariable(name, value)) {
-DeletedSettings.check(name, "the environment");
+                DeletedSettings.check(name, "the environment");
                 throw new ConfigException(
                         "unknown setting " + name + " in the environment: correct its name, or unset it");
             }
@@ -87,7 +87,7 @@ DeletedSettings.check(name, "the environment");
         if (setting != null) {
             values.put(setting, value);
         } else if (!issuers.put(key, value)) {
-DeletedSettings.check(key, where);
+            DeletedSettings.check(key, where);
             throw new ConfigException("unknown setting '" + key + "' in " + where + closest(key));
         }
     }

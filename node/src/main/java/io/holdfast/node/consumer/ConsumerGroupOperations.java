@@ -4,7 +4,6 @@ import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Channel;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.DescribeInShardResponse;
 import io.holdfast.node.metadata.ClusterState;
@@ -94,13 +93,6 @@ final class ConsumerGroupOperations {
                 .build();
     }
 
-    /** Below level 5, the coordinator can be a node that refuses the field. */
-    private HeartbeatRequest forAnyVersion(HeartbeatRequest request) {
-        return state.image().supports(FeatureLevel.FIFTH)
-                ? request
-                : request.toBuilder().clearProcessingTimeout().build();
-    }
-
     private CompletableFuture<HeartbeatResponse> heartbeat(RequestContext context, HeartbeatRequest request) {
         ConsumerGroupRequests.check(request);
         ConsumerGroupConfig config = ConsumerGroupRequests.complete(request.getCreateWith());
@@ -120,7 +112,7 @@ final class ConsumerGroupOperations {
                                             .setHeader(headers.header())
                                             .build());
                         },
-                        node -> node.heartbeat(forAnyVersion(request))))
+                        node -> node.heartbeat(request)))
                 .thenApply(answer -> {
                     LeaveConsumerGroupRequest leave = LeaveConsumerGroupRequest.newBuilder()
                             .setGroup(request.getGroup())

@@ -4,7 +4,6 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.ConsumerGroupCoordinator;
 import io.holdfast.consensus.consumer.ConsumerGroupViews;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ConsumerGroupCommit;
@@ -276,11 +275,6 @@ public final class CoordinatedGroups {
                 .coordinator()
                 .views()
                 .generations();
-    }
-
-    /** Whether the feature level allows {@link #storeGeneration}. */
-    public boolean storesGenerations() {
-        return state.image().supports(FeatureLevel.FIFTH);
     }
 
     /** Completes when a majority has the generation. Fails if the term is over. */

@@ -221,11 +221,6 @@ public final class Catalog {
         return state.isCutOff();
     }
 
-    /** Whether the cluster has reached a feature level, as far as this node knows. */
-    public boolean supports(int featureLevel) {
-        return state.image().supports(featureLevel);
-    }
-
     /** @throws Refusal UNAVAILABLE if the node has not had the current metadata since its start */
     public void checkLoaded() {
         state.checkLoaded();

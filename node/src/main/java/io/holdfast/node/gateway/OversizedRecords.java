@@ -2,12 +2,8 @@ package io.holdfast.node.gateway;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.protobuf.CodedOutputStream;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.message.RecordAttributes;
 import io.holdfast.v1.ErrorReason;
-import io.holdfast.v1.Header;
-import io.holdfast.v1.Record;
 import io.holdfast.v1.StoredRecord;
 import java.time.Duration;
 import org.slf4j.Logger;

@@ -48,8 +48,7 @@ public final class AppendValidator {
     private final ClosingPartitions closing;
     private volatile boolean draining;
 
-    public AppendValidator(
-            ClusterState state, Limits limits, NodeMetrics metrics, BooleanSupplier diskFull) {
+    public AppendValidator(ClusterState state, Limits limits, NodeMetrics metrics, BooleanSupplier diskFull) {
         this.state = state;
         this.limits = limits;
         this.check = new BatchCheck(limits);

@@ -263,7 +263,7 @@ final class BatchPublisher {
             RecordBatch single = batch(records.get(i), place);
             Terms terms = ofRecord(i, place, common)
                     .withDueMs(dueMs.get(i))
-                    .withNewPrepared(PreparedRules.isNew(state.image(), records.get(i)))
+                    .withNewPrepared(PreparedRules.isNew(records.get(i)))
                     .withScheduledInPayload(
                             single.sizeInBytes() > appends.limits().batchBytesMax());
             if (ids != null) {

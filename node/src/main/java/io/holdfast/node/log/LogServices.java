@@ -28,11 +28,7 @@ public final class LogServices {
 
     /** @param isDiskFull whether the node must refuse new records */
     public LogServices(NodeContext node, TransactionGate transactions, BooleanSupplier isDiskFull) {
-        appends = new AppendValidator(
-                node.state(),
-                node.config().limits(),
-                node.metrics(),
-                isDiskFull);
+        appends = new AppendValidator(node.state(), node.config().limits(), node.metrics(), isDiskFull);
         holders = new RecordHolders(node.state(), isDiskFull);
         trims = new Trims(node, appends, holders);
         reads = new Reads(node);

@@ -3,8 +3,6 @@ package io.holdfast.node.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.proposal.BatchAppend;
 import io.holdfast.consensus.schedule.PreparedRecord;
 import io.holdfast.record.HeaderNames;
@@ -46,10 +44,8 @@ public final class PreparedRules {
     }
 
     /** Whether the partition must not take the record for a repeat: see {@link HeaderNames#ID_VARIANT}. */
-    static boolean isNew(MetadataImage image, LogRecord record) {
-        return PreparedRecord.isMarked(record)
-                && record.header(HeaderNames.ID_VARIANT) != null
-                && image.supports(FeatureLevel.FIFTH);
+    static boolean isNew(LogRecord record) {
+        return PreparedRecord.isMarked(record) && record.header(HeaderNames.ID_VARIANT) != null;
     }
 
     /** A record of a scheduled batch as the leader stores it. */

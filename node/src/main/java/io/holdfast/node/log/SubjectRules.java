@@ -34,8 +34,7 @@ final class SubjectRules {
      * @throws Refusal if the subject of a record is invalid, or is neither listed by the topic nor its name. Also if no queue
      *     could store the record
      */
-    static void check(
-            MetadataImage image, GroupId group, List<RecordBatch> parts, int storedBytesMax) {
+    static void check(MetadataImage image, GroupId group, List<RecordBatch> parts, int storedBytesMax) {
         TopicRow topic = image.topic(group.topicId());
         if (topic == null || !appliesTo(topic)) {
             return;

@@ -6,8 +6,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.filter.Selector;
-import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.queue.MemberSelection;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.LogRecord;
@@ -95,14 +93,6 @@ public final class MessageSelector {
     /** About its heap. */
     public int bytes() {
         return 40 * text.length();
-    }
-
-    /** @throws Refusal if the cluster has nodes that would ignore or refuse it */
-    public void checkLevel(MetadataImage image) {
-        int prefix = text.startsWith(Selector.CONVERTS) ? Selector.CONVERTS.length() : 0;
-        if (text.length() - prefix > Selector.FOURTH_LEVEL_CHARACTERS_MAX) {
-            FeatureLevel.require(image, FeatureLevel.FIFTH, "so long a selector");
-        }
     }
 
     public Binding addTo(Binding binding) {

@@ -29,7 +29,7 @@ public final class Greetings {
     }
 
     /** A greeting for the node with this id. */
-    HelloRequest to(int nodeId) {
+    public HelloRequest to(int nodeId) {
         return HelloRequest.newBuilder()
                 .setNode(identity.self())
                 .setClusterId(identity.clusterId())
@@ -74,7 +74,7 @@ public final class Greetings {
     }
 
     /** The highest level that a node supports, if it has called this one lately; otherwise 0. */
-    int presentLevelOf(int nodeId) {
+    public int presentLevelOf(int nodeId) {
         Long called = calledNanos.get(nodeId);
         return called != null && System.nanoTime() - called < LATELY.toNanos()
                 ? lastOf(nodeId).getFeatureLevel()

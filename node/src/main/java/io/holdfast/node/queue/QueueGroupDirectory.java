@@ -5,7 +5,6 @@ import io.holdfast.consensus.filter.GroupFilter;
 import io.holdfast.consensus.filter.HeaderFilter;
 import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.memory.StateMemory;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataCommands;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
@@ -29,7 +28,6 @@ import io.holdfast.node.request.ProjectEntries;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.node.request.UpdateMask;
-import io.holdfast.record.DeadLetterTopics;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.Action;
 import io.holdfast.v1.ErrorReason;
@@ -149,9 +147,6 @@ final class QueueGroupDirectory {
     private CompletableFuture<MetadataReply> submitCreate(
             RequestContext context, String topic, String name, QueueConfig config, @Nullable SubscriptionEntry entry) {
         GroupConfigs.checkName(topic, name);
-        if (DeadLetterTopics.hasDigest(topic, name)) {
-            FeatureLevel.require(state.image(), FeatureLevel.FIFTH, "a group with such a long name and topic");
-        }
         if (state.image().groups().of(topic).size() >= GROUPS_PER_TOPIC_MAX
                 && state.image().groups().get(topic, name) == null) {
             throw Refusal.invalid("delete unused groups: topic '" + topic + "' has reached its limit of "

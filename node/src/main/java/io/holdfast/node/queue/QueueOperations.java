@@ -160,7 +160,6 @@ public final class QueueOperations implements ReceiveCall.Queues {
         List<Integer> partitions = partitions(request, group);
         MessageSelector selector = MessageSelector.converting(request.getSelector());
         if (!selector.isAll()) {
-            selector.checkLevel(node.state().image());
             MemberSelection.checkPossible(group.getConfig());
         }
         AcquireRequest acquire = AcquireRequest.newBuilder()

@@ -5,7 +5,6 @@ import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.consumer.Positions;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Projects;
 import io.holdfast.consensus.metadata.TopicRole;
@@ -139,13 +138,6 @@ public final class Retention implements AutoCloseable {
     public static long retainedFrom(MetadataImage image, PartitionReplica replica) {
         TopicRow topic = image.topic(replica.group().group().topicId());
         return topic == null ? 0 : Math.max(dueByAge(image, topic, replica), dueBySize(topic.getConfig(), replica));
-    }
-
-    /** Whether a node of version 0.3 can lead, and would delete records by size that are not beyond the limit of age. */
-    public static boolean exceedsSizeLimit(MetadataImage image, TopicRow topic, PartitionReplica replica) {
-        return !image.supports(FeatureLevel.FIFTH)
-                && beyondSize(topic.getConfig(), replica)
-                        > Math.max(replica.log().firstOffset(), dueByAge(image, topic, replica));
     }
 
     private static long dueByAge(MetadataImage image, TopicRow topic, PartitionReplica replica) {

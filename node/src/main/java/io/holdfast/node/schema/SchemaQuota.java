@@ -6,34 +6,24 @@ import com.google.common.hash.Hashing;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Principal;
 import io.holdfast.v1.ErrorReason;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Limits the memory of the table. A user can take as much as stays free for the others. From feature level 5 on, each row names its user.
- * Below, only the leader counts, so a new leader gives each user another share. For the thread of {@link SchemaWriter}.
+ * Limits the memory of the table. A user can take as much as stays free for the others. Each row names its user.
+ * For the thread of {@link SchemaWriter}.
  */
 final class SchemaQuota {
     private final long bytesMax;
     private final Predicate<Principal> mayFill;
-    private final BooleanSupplier storesUsers;
-    private final Map<Principal, Long> unstoredBytes = new HashMap<>();
 
     /** @param mayFill whether a user may take all memory */
-    SchemaQuota(long bytesMax, Predicate<Principal> mayFill, BooleanSupplier storesUsers) {
+    SchemaQuota(long bytesMax, Predicate<Principal> mayFill) {
         this.bytesMax = bytesMax;
         this.mayFill = mayFill;
-        this.storesUsers = storesUsers;
     }
 
     /** What a new row of the user gets as its user. */
-    long stored(Principal user) {
-        return storesUsers.getAsBoolean() ? hash(user) : 0;
-    }
-
-    private static long hash(Principal user) {
+    static long hash(Principal user) {
         return Hashing.sha256().hashString(user.toString(), UTF_8).asLong();
     }
 
@@ -46,18 +36,9 @@ final class SchemaQuota {
         if (left < 0) {
             throw full("has reached its " + bytesMax + " bytes of memory");
         }
-        long taken = table.heapBytesOf(hash(user)) + unstoredBytes.getOrDefault(user, 0L);
+        long taken = table.heapBytesOf(hash(user));
         if (taken + growth > left && !mayFill.test(user)) {
             throw full("keeps its last " + left + " bytes of memory for other users, and you have " + taken);
-        }
-    }
-
-    /** Call it when the change is stored. */
-    void count(Principal user, long growth) {
-        if (storesUsers.getAsBoolean()) {
-            unstoredBytes.clear();
-        } else {
-            unstoredBytes.put(user, Math.max(0, unstoredBytes.getOrDefault(user, 0L) + growth));
         }
     }
 

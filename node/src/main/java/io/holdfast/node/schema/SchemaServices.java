@@ -7,7 +7,6 @@ import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.consensus.memory.MemoryUse;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Need;
@@ -65,8 +64,7 @@ public final class SchemaServices implements AutoCloseable {
                 store,
                 new SchemaQuota(
                         memory.bytesMax() - cacheBytes,
-                        user -> node.access().may(user, Need.cluster(Action.ACTION_ALTER)),
-                        () -> node.state().image().supports(FeatureLevel.FIFTH)));
+                        user -> node.access().may(user, Need.cluster(Action.ACTION_ALTER))));
         parser = new ParsedSchemas(memory, cacheBytes);
         ids = new SchemaIds(
                 () -> SchemaIds.identity(node.state()),

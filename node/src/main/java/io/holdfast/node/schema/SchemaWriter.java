@@ -34,7 +34,7 @@ final class SchemaWriter {
             long offset = end;
             SchemaTable table = loaded.table();
             SchemaChange<R> change = rule.apply(table);
-            long user = quota.stored(context.principal());
+            long user = SchemaQuota.hash(context.principal());
             List<RegistryRecord> records = change.records().stream()
                     .map(record -> table.withUser(record, user))
                     .toList();
@@ -45,7 +45,6 @@ final class SchemaWriter {
                     await(store.append(loaded, offset, batch));
                     offset += batch.size();
                 }
-                quota.count(context.principal(), growth);
                 return change.response();
             } catch (Refusal e) {
                 if (offset != end) {

@@ -27,15 +27,12 @@ import io.holdfast.v1.RevokePermissionsRequest;
 import io.holdfast.v1.RevokePermissionsResponse;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The operations of SecurityService about permissions. */
 final class PermissionOperations {
     private static final int PERMISSIONS_AT_ONCE_MAX = 1_000;
-    private static final Set<ResourceType> NEWER_TYPES =
-            Set.of(ResourceType.RESOURCE_TYPE_SUBJECT, ResourceType.RESOURCE_TYPE_EXCHANGE);
 
     private final NodeContext node;
 
@@ -117,8 +114,7 @@ final class PermissionOperations {
     private static boolean matches(Permission one, @Nullable UserRow user, ListPermissionsRequest request) {
         Action action = request.getAction() == Action.ACTION_UNSPECIFIED ? one.getAction() : request.getAction();
         if (request.getResourceType() == ResourceType.RESOURCE_TYPE_UNSPECIFIED) {
-            return one.getAction() == action
-                    && (request.getWithSubjects() || !NEWER_TYPES.contains(one.getResourceType()));
+            return one.getAction() == action;
         }
         Need need = new Need(action, request.getResourceType(), request.getResource());
         return user == null ? AccessControl.allows(one, need) : AccessControl.allows(one, user.getName(), need);

@@ -3,6 +3,7 @@ package io.holdfast.node.server;
 import com.google.common.util.concurrent.RateLimiter;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.partition.PartitionReplica;
@@ -118,8 +119,10 @@ public final class NodeOperations {
     }
 
     private CompletableFuture<HelloResponse> hello(RequestContext context, HelloRequest request) {
-        HelloResponse.Builder response =
-                HelloResponse.newBuilder().setNode(self).putAllGatewayAddresses(gatewayAddresses);
+        HelloResponse.Builder response = HelloResponse.newBuilder()
+                .setNode(self)
+                .setServedLevel(FeatureLevel.SERVED)
+                .putAllGatewayAddresses(gatewayAddresses);
         greetings.received(request);
         Formation cluster = formation;
         // An answer would say that the node has no cluster. A check of health needs only the incarnation.

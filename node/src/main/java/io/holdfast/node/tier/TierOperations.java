@@ -6,7 +6,6 @@ import com.google.common.base.CharMatcher;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.ThreadPools;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Tier;
 import io.holdfast.consensus.metadata.TierRules;
@@ -83,7 +82,6 @@ final class TierOperations implements AutoCloseable {
         return node.metadata()
                 .current(context.left())
                 .thenCompose(image -> {
-                    FeatureLevel.require(image, FeatureLevel.FIFTH, "a tier");
                     TierRules.check(TierRules.ofStore(image.tier(), wanted));
                     boolean isMoved = !image.tier().topics().isEmpty()
                             && !image.tier().store().equals(wanted);

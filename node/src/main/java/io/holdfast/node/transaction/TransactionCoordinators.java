@@ -57,8 +57,8 @@ final class TransactionCoordinators {
         }
     }
 
-    /** Of one shard. It limits the active ids, and below feature level 5 all ids. */
-    int idsInMemoryMax() {
+    /** Of one shard. It limits the active ids. */
+    private int idsInMemoryMax() {
         int most = node.config().transactions().idsPerShard();
         return node.memory().state().isFull(StateKind.TRANSACTIONS) ? Math.min(IDS_MAX_IN_SHORTAGE, most) : most;
     }

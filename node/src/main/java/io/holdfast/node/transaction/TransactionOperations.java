@@ -2,7 +2,6 @@ package io.holdfast.node.transaction;
 
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.EnlistRequest;
 import io.holdfast.internal.v1.TransactionEnlist;
@@ -97,17 +96,13 @@ final class TransactionOperations {
     }
 
     private TransactionOpen terms(RequestContext context, GroupId shard, long timeoutMs) {
-        TransactionOpen.Builder terms = TransactionOpen.newBuilder()
+        return TransactionOpen.newBuilder()
                 .setTimeoutMs(timeoutMs)
                 .setShard(shard.partition())
-                .setIdleMs(limits.idleExpiry().toMillis());
-        if (node.state().image().supports(FeatureLevel.FIFTH)) {
-            terms.setUser(context.principal().toString()).setUserIdsMax(limits.userIdsPerShard());
-        } else {
-            terms.setIdsMax(coordinators.idsInMemoryMax())
-                    .setIdleMsIfFull(Math.min(limits.timeoutMax().toMillis(), terms.getIdleMs()));
-        }
-        return terms.build();
+                .setIdleMs(limits.idleExpiry().toMillis())
+                .setUser(context.principal().toString())
+                .setUserIdsMax(limits.userIdsPerShard())
+                .build();
     }
 
     private CompletableFuture<AddParticipantsResponse> add(RequestContext context, AddParticipantsRequest request) {

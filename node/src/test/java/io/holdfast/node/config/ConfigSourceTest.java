@@ -1,7 +1,5 @@
 package io.holdfast.node.config;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +15,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigSourceTest {
     @TempDir
@@ -267,7 +267,8 @@ class ConfigSourceTest {
                 .hasMessageContainingAll(behaviour, "neither raft.journal nor the section legacy");
         assertThatThrownBy(() -> ConfigSource.load(null, Map.of(variable, "true"), List.of()))
                 .hasMessageContainingAll("remove " + variable + " from the environment", behaviour);
-        assertThatThrownBy(() -> load(key + "=true")).hasMessageContainingAll("remove " + key + " from --set", behaviour);
+        assertThatThrownBy(() -> load(key + "=true"))
+                .hasMessageContainingAll("remove " + key + " from --set", behaviour);
     }
 
     @Test

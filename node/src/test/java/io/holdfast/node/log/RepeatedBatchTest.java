@@ -110,11 +110,7 @@ class RepeatedBatchTest {
                 .limits();
         publisher = new BatchPublisher(
                 node.state,
-                new AppendValidator(
-                        node.state,
-                        limits,
-                        new NodeMetrics(new MetricRegistry()),
-                        () -> false));
+                new AppendValidator(node.state, limits, new NodeMetrics(new MetricRegistry()), () -> false));
         return node.state.replica(group);
     }
 

@@ -105,8 +105,7 @@ class LocalReplicasTest {
                                 },
                                 MemoryShare.of(1),
                                 timer),
-                        topicId -> null,
-                        level -> true),
+                        topicId -> null),
                 new PartitionSettings(1 << 20, 1 << 20, 1 << 20, MemoryShare.of(1 << 20)));
         replicas = new LocalReplicas(
                 new GroupHosts(raft, new NoSharedEngine(), PartitionEngine.PARTITION_ENGINE_RATIS, false, Map.of()),

@@ -142,8 +142,7 @@ public final class MovingNode implements Closeable {
                                 },
                                 MemoryShare.of(1),
                                 timer),
-                        topicId -> state.image().topicIncludingDeleted(topicId),
-                        level -> state.image().supports(level)),
+                        topicId -> state.image().topicIncludingDeleted(topicId)),
                 new PartitionHost.PartitionSettings(1 << 20, 1 << 20, 1 << 20, MemoryShare.of(1 << 20)));
     }
 

@@ -37,7 +37,6 @@ final class RegistryNode implements SchemaRights {
     final SchemaStore store;
     Principal user = Principal.ofNode(1);
     boolean wasDiscarded;
-    boolean storesUsers = true;
 
     private final SchemaWriter writer;
     private final ParsedSchemas parser = new ParsedSchemas(MemoryShare.of(1 << 20), 1 << 20);
@@ -49,7 +48,7 @@ final class RegistryNode implements SchemaRights {
 
     RegistryNode(FakeSchemaLog log, long bytesMax) {
         store = new SchemaStore(log, memory, Runnable::run);
-        writer = new SchemaWriter(store, new SchemaQuota(bytesMax, Principal::isNode, () -> storesUsers));
+        writer = new SchemaWriter(store, new SchemaQuota(bytesMax, Principal::isNode));
     }
 
     /** Avro with single quotes. Each reference is to the latest version of the subject with its name. */

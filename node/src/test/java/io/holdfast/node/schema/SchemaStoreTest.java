@@ -153,7 +153,6 @@ class SchemaStoreTest {
     void shouldKeepRoomForOtherUsers() {
         for (boolean deletes : List.of(false, true)) { // a deleted schema still takes memory
             RegistryNode small = new RegistryNode(new FakeSchemaLog(), 200_000);
-            small.storesUsers = false;
             small.user = Principal.ofUser("greedy");
 
             assertThatThrownBy(() -> IntStream.range(1, 1_000).forEach(number -> {

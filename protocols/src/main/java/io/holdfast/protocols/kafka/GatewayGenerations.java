@@ -55,11 +55,6 @@ public final class GatewayGenerations {
         return Map.copyOf(Maps.transformValues(services.coordinated().generations(shard.id()), StoredGeneration::of));
     }
 
-    /** Whether the feature level allows {@link #write}. */
-    public boolean areStored() {
-        return services.coordinated().storesGenerations();
-    }
-
     /** Completes when a majority has the generation. Fails if the shard's term is over. */
     public CompletableFuture<Void> write(LedShard shard, String group, StoredGeneration generation) {
         return services.coordinated().storeGeneration(group, generation.row(), shard.term);

@@ -101,7 +101,7 @@ final class PulsarProducer {
         }
         SentBatch.Unpacked unpacked = batch.unpack(WallClock.millis());
         List<Record> records = unpacked.records();
-        if (records.size() > 1 && session.gateway().core.catalog().supports(FeatureLevel.FIFTH)) {
+        if (records.size() > 1 ) {
             records.set(0, PulsarMessages.beginningBatch(records.get(0), records.size()));
         }
         CompletableFuture<List<PublishResult>> stored = publisher.publish(records, unpacked.numbers());

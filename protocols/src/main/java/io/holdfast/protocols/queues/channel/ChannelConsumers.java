@@ -63,7 +63,6 @@ final class ChannelConsumers implements OpenCall {
                 .thenCompose(source ->
                         all.logged.prepare(context, source.queue(), options).thenApply(ok -> source));
         return found.thenCompose(source -> {
-            options.selector().checkLevel(all.node.state().image());
             ChannelConsumer consumer = new ChannelConsumer(source, held, throttled(receiver), consumers::remove);
             whileOpen(() -> consumers.add(consumer));
             consumer.listIn(context.client(), options);

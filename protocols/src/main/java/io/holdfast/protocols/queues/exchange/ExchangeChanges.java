@@ -113,7 +113,7 @@ final class ExchangeChanges {
         List<Need> needs = checked(context, "Bind", binding);
         return changes.run(context, image -> {
             Namespace namespace = TopologyLookups.namespace(image, binding.getNamespace());
-            MessageSelector.ofBinding(binding).checkLevel(image);
+            MessageSelector.ofBinding(binding); // refuses an invalid selector
             DeclarationRules.checkFits(binding, TopologyLookups.exchange(namespace, binding.getSource()));
             if (binding.hasQueue()) {
                 checkUsable(context, "Bind", queueOf(image, namespace, binding), connection);

@@ -1,4 +1,4 @@
-package io.holdfast.node.metadata;
+package io.holdfast.node.upgrade;
 
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.raft.ClusterIds;
@@ -47,23 +47,24 @@ public final class OlderNodes {
                     && !ClusterIds.differ(
                             greetings.apply(id).getClusterId(),
                             answer.getFormation().getClusterId())) {
-                check(channels, addresses.getOrDefault(id, ""), answer.getNode());
+                check(channels, addresses.getOrDefault(id, ""), answer);
                 answered.add(id);
             }
         });
         return answered;
     }
 
-    private static void check(NodeChannels channels, String address, NodeRow node) {
+    private static void check(NodeChannels channels, String address, HelloResponse answer) {
+        NodeRow node = answer.getNode();
         String runs = ": node " + node.getNodeId() + " runs version " + node.getVersion();
         if (node.getFeatureLevel() < FeatureLevel.SERVED) {
-            throw refusal("upgrade all nodes to version 0.3, and run 'holdfast cluster upgrade'", runs);
+            throw refusal("upgrade all nodes to version 0.4, and run 'holdfast cluster upgrade'", runs);
         }
-        int level = node.getFeatureLevel() == FeatureLevel.SERVED ? levelOfCluster(channels, address) : 0;
+        // A node of this version can have a lower level too, but it is raising that level, and serves nobody.
+        int level = answer.getServedLevel() < FeatureLevel.SERVED ? levelOfCluster(channels, address) : 0;
         if (level > 0 && level < FeatureLevel.SERVED) {
             throw refusal(
-                    "start this node with version 0.3, and run 'holdfast cluster upgrade'",
-                    runs + " at feature level " + level);
+                    "run 'holdfast cluster upgrade', and start this node again", runs + " at feature level " + level);
         }
     }
 

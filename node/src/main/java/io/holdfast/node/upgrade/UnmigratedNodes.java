@@ -1,4 +1,4 @@
-package io.holdfast.node.metadata;
+package io.holdfast.node.upgrade;
 
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
@@ -6,6 +6,8 @@ import io.holdfast.consensus.metadata.ClusterNodes;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.Greetings;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -41,7 +43,7 @@ public final class UnmigratedNodes {
     public static NodeRow rowOf(NodeRow node) {
         return node.toBuilder()
                 .setFeatureLevel(Math.max(node.getFeatureLevel(), FeatureLevel.SERVED))
-                .setVersion(node.getVersion() + MARK)
+                .setVersion(isMarked(node) ? node.getVersion() : node.getVersion() + MARK)
                 .build();
     }
 

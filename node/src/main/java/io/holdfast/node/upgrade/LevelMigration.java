@@ -1,4 +1,4 @@
-package io.holdfast.node.metadata;
+package io.holdfast.node.upgrade;
 
 import com.google.common.base.Stopwatch;
 import io.holdfast.consensus.FutureFailures;
@@ -11,6 +11,9 @@ import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.RaiseFeatureLevelCommand;
 import io.holdfast.internal.v1.RegisterNodeCommand;
+import io.holdfast.node.metadata.ClusterState;
+import io.holdfast.node.metadata.Greetings;
+import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.peer.NodeChannels;
 import java.time.Duration;
 import java.util.Collections;
