@@ -69,7 +69,10 @@ class ExchangePermissionsIT extends HealthyCluster {
         grant("publish exchange listed");
         grant("publish subject listed.*");
 
-        assertThat(administrator.get(1, "/v1/permissions?grantee=" + name).json().findValuesAsText("resource"))
+        assertThat(administrator
+                        .get(1, "/v1/permissions?grantee=" + name)
+                        .json()
+                        .findValuesAsText("resource"))
                 .containsExactlyInAnyOrder("listed", "listed.*");
     }
 

@@ -1,7 +1,5 @@
 package io.holdfast.chaos.upgrade;
 
-import io.holdfast.consensus.raft.GroupId;
-import java.util.Map;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -16,6 +14,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.raft.GroupId;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -76,7 +76,7 @@ class MigrationIT {
 
     private void migrate(int level, String engine) throws Exception {
         startAndFill(level, engine);
-assertThat(filesOfRatis(node(1)).isEmpty()).isEqualTo(engine.equals("shared"));
+        assertThat(filesOfRatis(node(1)).isEmpty()).isEqualTo(engine.equals("shared"));
         node(1).stop(PATIENCE);
         cluster.assertRefusesUnchanged(
                 node(1), NodeArchive.jars(), "upgrade all nodes to version 0.4", "Or stop all nodes");
@@ -100,7 +100,8 @@ assertThat(filesOfRatis(node(1)).isEmpty()).isEqualTo(engine.equals("shared"));
         assertThat(readAsGroup(sent.size() - PARTITIONS)).hasSameElementsAs(sent.subList(PARTITIONS, sent.size()));
         send(AFTER);
         assertWhole();
-        RunningCluster.await("all logs to move", PATIENCE, () -> filesOfRatis(node(1)).isEmpty());
+        RunningCluster.await(
+                "all logs to move", PATIENCE, () -> filesOfRatis(node(1)).isEmpty());
 
         assertThat(cluster.startInVain(node(3), release.classPath())).contains("install a newer version");
         assertHasNoNewRecord(node(3));
@@ -115,8 +116,8 @@ assertThat(filesOfRatis(node(1)).isEmpty()).isEqualTo(engine.equals("shared"));
             assertThat(client.cluster().featureLevels().heldBackBy()).isEmpty();
         }
         if (level > 1) { // the first release does not know the name of the file with the level
-cluster.assertRefusesUnchanged(node(2), release.classPath(), "install a newer version");
-}
+            cluster.assertRefusesUnchanged(node(2), release.classPath(), "install a newer version");
+        }
     }
 
     @Test
@@ -242,8 +243,8 @@ cluster.assertRefusesUnchanged(node(2), release.classPath(), "install a newer ve
         release = Release.build(level);
         cluster = new ReleasedCluster(folder, release, engine);
         if (level == FeatureLevel.FOURTH) { // so that the node has logs to move, as in the earlier releases
-node(1).setLauncher(List.of(), Map.of("HOLDFAST_RAFT_JOURNAL", "false"));
-}
+            node(1).setLauncher(List.of(), Map.of("HOLDFAST_RAFT_JOURNAL", "false"));
+        }
         cluster.nodes.start(PATIENCE);
         node(1).setLauncher(List.of(), Map.of());
         try (HoldfastClient client = connect()) {
@@ -323,8 +324,10 @@ node(1).setLauncher(List.of(), Map.of("HOLDFAST_RAFT_JOURNAL", "false"));
     /** The files with the Raft logs of the topic that are not in the journal. */
     private List<String> filesOfRatis(LocalNode node) {
         return IntStream.range(0, PARTITIONS)
-                .mapToObj(partition -> "raft/" + GroupId.ofPartition(topicId, partition).uuid() + "/current")
-                .flatMap(group -> Stream.ofNullable(node.dataDirectory().resolve(group).toFile().list()))
+                .mapToObj(partition ->
+                        "raft/" + GroupId.ofPartition(topicId, partition).uuid() + "/current")
+                .flatMap(group -> Stream.ofNullable(
+                        node.dataDirectory().resolve(group).toFile().list()))
                 .flatMap(Stream::of)
                 .filter(name -> name.startsWith("log_"))
                 .toList();

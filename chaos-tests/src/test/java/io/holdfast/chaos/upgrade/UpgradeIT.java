@@ -16,7 +16,6 @@ import io.holdfast.client.Producer;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.Transaction;
 import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.consensus.raft.GroupId;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -90,7 +89,7 @@ class UpgradeIT {
         environment = released.environment;
         cluster = released.nodes;
         for (LocalNode node : cluster.nodes()) {
-node.setLauncher(List.of(), ports(node.id(), isLong));
+            node.setLauncher(List.of(), ports(node.id(), isLong));
         }
         String addresses = String.join(",", cluster.addresses());
         try {
@@ -109,9 +108,9 @@ node.setLauncher(List.of(), ports(node.id(), isLong));
                     protocols.start(release, environment, folder);
                 }
                 awaitLoad();
-upgradeAndReturn(release, isLong ? cluster.nodes() : List.of(cluster.node(3)));
-release.run(folder.resolve("command"), "permission", "list", "-a", addresses);
-protocols.finishAndCheck();
+                upgradeAndReturn(release, isLong ? cluster.nodes() : List.of(cluster.node(3)));
+                release.run(folder.resolve("command"), "permission", "list", "-a", addresses);
+                protocols.finishAndCheck();
                 released.assertOnEachNode(client, "numbers", load.finish());
                 released.assertOnEachNode(client, "steps", steps);
             }

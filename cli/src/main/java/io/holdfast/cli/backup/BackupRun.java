@@ -1,24 +1,22 @@
 package io.holdfast.cli.backup;
 
-import io.holdfast.cli.copy.ClusterLevel;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.backup.Snapshot.ItemsPart;
 import io.holdfast.cli.backup.Snapshot.Range;
 import io.holdfast.cli.backup.Snapshot.ScheduledPart;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
+import io.holdfast.cli.copy.ClusterLevel;
 import io.holdfast.cli.copy.Parallel;
 import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.cli.declare.Declarations;
 import io.holdfast.cli.security.Visibility;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.ErrorReason;
-import io.holdfast.client.ExchangeAdmin;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Position;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicPartition;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.record.WallClock;
 import java.io.IOException;
@@ -89,18 +87,18 @@ final class BackupRun {
     /** @param fromAnyReplica whether the client is connected to any replica */
     Snapshot run(boolean mayBePartial, boolean fromAnyReplica) throws IOException {
         if (!fromAnyReplica) { // the metadata of a survivor can be older than the level
-ClusterLevel.checkServed(client);
-}
-boolean partial = isPartial(mayBePartial);
-List<Snapshot> earlier = folder.list();
+            ClusterLevel.checkServed(client);
+        }
+        boolean partial = isPartial(mayBePartial);
+        List<Snapshot> earlier = folder.list();
         copyAhead(earlier);
         try (CutSource source = fromAnyReplica ? new SurvivorCut(client, copier, earlier) : source()) {
             for (int cuts = 1; ; cuts++) {
                 try {
-                    Snapshot snapshot = snapshot(source,  earlier, partial, mayBePartial);
+                    Snapshot snapshot = snapshot(source, earlier, partial, mayBePartial);
                     hold.check();
                     folder.add(snapshot);
-                    if ( !(source instanceof AtomicCut)) {
+                    if (!(source instanceof AtomicCut)) {
                         noteIfWithoutSchemas(snapshot);
                     }
                     return snapshot;
@@ -152,22 +150,21 @@ List<Snapshot> earlier = folder.list();
     }
 
     private CutSource source() {
-            try {
-                return new AtomicCut(client, copier);
-            } catch (HoldfastException e) {
-                if (e.reason() != ErrorReason.PERMISSION_DENIED) {
-                    throw e;
-                }
-                Output.error(
-                        "a transaction that commits during this backup can be partial in it, and bound queues can miss the records that wait for them: "
-                                + e.getMessage());
-return new OrderedCut(client, copier);
-}
+        try {
+            return new AtomicCut(client, copier);
+        } catch (HoldfastException e) {
+            if (e.reason() != ErrorReason.PERMISSION_DENIED) {
+                throw e;
+            }
+            Output.error(
+                    "a transaction that commits during this backup can be partial in it, and bound queues can miss the records that wait for them: "
+                            + e.getMessage());
+            return new OrderedCut(client, copier);
+        }
     }
 
     /** Sessions and snapshots of groups are positions, so they precede the cut. Retained messages can be results, so they follow it. */
-    private Snapshot snapshot(
-            CutSource source,  List<Snapshot> earlier, boolean wasPartial, boolean mayBePartial)
+    private Snapshot snapshot(CutSource source, List<Snapshot> earlier, boolean wasPartial, boolean mayBePartial)
             throws IOException {
         String time = now();
         String id = Snapshot.id(time);

@@ -130,9 +130,9 @@ final class OrderedCut implements CutSource {
     private List<BackupCut.Queue> queues(Map<Long, List<BackupCut.QueuePosition>> positions) {
         List<QueueGroup> groups = client.backups().queueGroups();
         Map<String, DeclaredQueue> declared = new HashMap<>();
-            client.exchanges()
-                    .queues(ExchangeAdmin.ALL_NAMESPACES)
-                    .forEach(queue -> declared.put(queue.topic() + "/" + queue.group(), queue));
+        client.exchanges()
+                .queues(ExchangeAdmin.ALL_NAMESPACES)
+                .forEach(queue -> declared.put(queue.topic() + "/" + queue.group(), queue));
         return groups.stream()
                 .map(group -> new BackupCut.Queue(
                         group,
@@ -226,10 +226,9 @@ final class OrderedCut implements CutSource {
         }
         long start = copier.copyRemaining(source, range.start(), range.end());
         if (start > range.start()) {
-            Output.error(
-                    "the backup lacks the records of " + source + " from offset " + range.start() + " to before "
-                            + start
-                            + ", and perhaps their results: they were deleted meanwhile. Only a complete backup prevents this");
+            Output.error("the backup lacks the records of " + source + " from offset " + range.start() + " to before "
+                    + start
+                    + ", and perhaps their results: they were deleted meanwhile. Only a complete backup prevents this");
         }
         return new Range(start, range.end());
     }

@@ -8,10 +8,6 @@ import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.SettledRetention;
 import io.holdfast.client.StreamConfig;
 import io.holdfast.client.StreamState;
-import io.holdfast.client.TopicConfig;
-import io.holdfast.consensus.metadata.FeatureLevel;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * The last step of every promotion and restore. Nodes raise the limits of a copy that has records which its original has removed, but
@@ -48,7 +44,10 @@ public record Admission(HoldfastClient client, boolean isLogNewer, boolean isPla
                 + ", which could delete records that its original has. When its consumers have caught up, run: holdfast topic update "
                 + topic + " --retain-per-subject " + limit);
         if (!isPlan) {
-            client.mirrors().configureStream(client.mirrors().describe(topic), stream.toBuilder().subjectRecordsMax(0).build());
+            client.mirrors()
+                    .configureStream(
+                            client.mirrors().describe(topic),
+                            stream.toBuilder().subjectRecordsMax(0).build());
         }
     }
 
@@ -56,8 +55,7 @@ public record Admission(HoldfastClient client, boolean isLogNewer, boolean isPla
         StreamState state = client.streams().describe(topic);
         long ofOneSubjectAtMost = state.records() - state.subjects() + 1;
         try {
-            return ofOneSubjectAtMost > limit
-                    && client.backups().streams().subjectRecordsMost(topic) > limit;
+            return ofOneSubjectAtMost > limit && client.backups().streams().subjectRecordsMost(topic) > limit;
         } catch (HoldfastException e) {
             if (e.reason() != ErrorReason.PERMISSION_DENIED) {
                 throw e;

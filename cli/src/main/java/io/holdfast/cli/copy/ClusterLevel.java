@@ -1,9 +1,9 @@
 package io.holdfast.cli.copy;
 
-import io.holdfast.client.WriteOutcome;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.WriteOutcome;
 import io.holdfast.consensus.metadata.FeatureLevel;
 
 /** Refuses a cluster of older nodes, which cannot give or take all parts of a copy. */
@@ -23,7 +23,9 @@ public final class ClusterLevel {
 
     public static void check(int level, int needed) {
         if (level < needed) {
-            throw new HoldfastException(ErrorReason.INVALID_REQUEST, WriteOutcome.NOT_APPLIED,
+            throw new HoldfastException(
+                    ErrorReason.INVALID_REQUEST,
+                    WriteOutcome.NOT_APPLIED,
                     "run holdfast cluster upgrade first, or use the holdfast command of the cluster's version: a copy needs feature level "
                             + needed + ", but the cluster is at level " + level);
         }

@@ -2,7 +2,6 @@ package io.holdfast.cli.copy;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Topic;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.SchemaTopic;
 import io.holdfast.internal.v1.RegistryRecord;
 import io.holdfast.record.SchemaSubjectNames;

@@ -1,8 +1,8 @@
 package io.holdfast.cli.mirror;
 
-import io.holdfast.cli.copy.ClusterLevel;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.copy.Admission;
+import io.holdfast.cli.copy.ClusterLevel;
 import io.holdfast.cli.copy.Part;
 import io.holdfast.cli.copy.PreparedCommits;
 import io.holdfast.client.HoldfastClient;
@@ -16,7 +16,7 @@ record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
 
     /** Returns whether it has promoted all. A topic that fails does not hold up the others. */
     boolean run(TopicChoice choice) {
-ClusterLevel.checkServed(client);
+        ClusterLevel.checkServed(client);
         if (skip < Recoveries.SKIP_MIN) {
             throw new IllegalArgumentException("set --skip to at least " + Recoveries.SKIP_MIN);
         }

@@ -1,11 +1,10 @@
 package io.holdfast.cli.mirror;
 
-import io.holdfast.consensus.metadata.FeatureLevel;
-import io.holdfast.client.ClusterDescription;
-import io.holdfast.cli.copy.ClusterLevel;
 import com.google.common.base.Suppliers;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.holdfast.cli.copy.ClusterLevel;
 import io.holdfast.client.BackupCut;
+import io.holdfast.client.ClusterDescription;
 import io.holdfast.client.ConsumerGroup;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
@@ -14,6 +13,7 @@ import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.RestoredBatch;
 import io.holdfast.client.StoredBatches;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.WallClock;
 import java.io.IOException;
@@ -85,7 +85,7 @@ final class HoldfastSource implements MirrorSource {
 
     @Override
     public DescribedTopics describe(TopicChoice choice, Notes notes) throws IOException {
-DescribedTopics topics = DescribedTopics.of(client, choice);
+        DescribedTopics topics = DescribedTopics.of(client, choice);
         Map<TopicPartition, Tail> current = new HashMap<>();
         for (MirroredTopic topic : topics.found().values()) {
             for (int p = 0; p < topic.partitions().size(); p++) {

@@ -68,7 +68,8 @@ final class PartitionStream {
             trimTo = Math.min(source.start(), queue.stored());
         }
         boolean removesByItself = SourceCheck.deletesInside(described);
-        boolean mayOffload = described.status().topic().config().hasLocalLimit() && copy.localStart() < Math.min(localStart, copy.end());
+        boolean mayOffload = described.status().topic().config().hasLocalLimit()
+                && copy.localStart() < Math.min(localStart, copy.end());
         isReportDue = (removesByItself && copy.kept() < Math.min(kept, copy.end()))
                 || (mayOffload && System.nanoTime() - reportedNanos >= REPORT_NANOS);
         sendSoon();

@@ -1,12 +1,10 @@
 package io.holdfast.cli.mirror;
 
-import io.holdfast.client.ErrorReason;
-import io.holdfast.client.HoldfastException;
 import com.google.common.collect.Maps;
 import io.holdfast.cli.ConnectOptions;
-import io.holdfast.cli.copy.ClusterLevel;
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.node.gateway.ForeignConnector;
 import io.holdfast.record.Compression;
 import io.holdfast.text.TextFile;
@@ -109,10 +107,12 @@ final class SourceOptions {
 
     private static boolean hasTier(HoldfastClient target) {
         try {
-return target.tier().status().isSet();
-} catch (HoldfastException e) {
-if (e.reason() != ErrorReason.PERMISSION_DENIED) { throw e; }
-return false;
-}
+            return target.tier().status().isSet();
+        } catch (HoldfastException e) {
+            if (e.reason() != ErrorReason.PERMISSION_DENIED) {
+                throw e;
+            }
+            return false;
+        }
     }
 }

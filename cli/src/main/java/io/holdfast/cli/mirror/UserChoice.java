@@ -2,14 +2,12 @@ package io.holdfast.cli.mirror;
 
 import io.holdfast.cli.Output;
 import io.holdfast.cli.copy.OriginalUsers;
-import io.holdfast.cli.copy.ClusterLevel;
 import io.holdfast.cli.copy.UserCopy;
 import io.holdfast.cli.security.Grantees;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.Grantee;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +57,7 @@ enum UserChoice {
     /** What the target has got from this source so far, as far as the caller may see. */
     static UserChoice asCopied(MirrorSource source, HoldfastClient target) {
         HoldfastClient other = source.client();
-        if (other == null ) {
+        if (other == null) {
             return NONE;
         }
         String cluster = other.cluster().describe().id();

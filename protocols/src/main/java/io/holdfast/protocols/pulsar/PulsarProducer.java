@@ -2,7 +2,6 @@ package io.holdfast.protocols.pulsar;
 
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.ReplyQueue;
 import io.holdfast.node.gateway.TopicView;
@@ -101,7 +100,7 @@ final class PulsarProducer {
         }
         SentBatch.Unpacked unpacked = batch.unpack(WallClock.millis());
         List<Record> records = unpacked.records();
-        if (records.size() > 1 ) {
+        if (records.size() > 1) {
             records.set(0, PulsarMessages.beginningBatch(records.get(0), records.size()));
         }
         CompletableFuture<List<PublishResult>> stored = publisher.publish(records, unpacked.numbers());

@@ -12,7 +12,6 @@ import io.holdfast.node.request.Headers;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ReadRequest;
 import io.holdfast.v1.ReadResponse;
-import io.holdfast.v1.Record;
 import io.holdfast.v1.Start;
 import io.holdfast.v1.StoredRecord;
 import java.util.ArrayList;

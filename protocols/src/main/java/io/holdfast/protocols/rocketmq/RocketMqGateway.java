@@ -52,8 +52,7 @@ public final class RocketMqGateway implements CommandGateway {
         offsets.addTo(requests);
         retries.addTo(requests);
         new QueueLocks(groups).addTo(requests);
-        OversizedRecords oversized =
-                new OversizedRecords();
+        OversizedRecords oversized = new OversizedRecords();
         new Pulls(groups, heartbeats, offsets, retries, oversized, metrics).addTo(requests);
     }
 

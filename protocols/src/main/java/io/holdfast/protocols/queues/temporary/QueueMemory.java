@@ -4,8 +4,6 @@ import com.google.common.collect.MapMaker;
 import io.holdfast.consensus.memory.MemoryShare;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.config.TemporaryLimits;
-import io.holdfast.node.message.BrokerMessage;
-import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.subject.live.FanoutMemory;
 import io.holdfast.node.subject.live.ReferenceCounts;
 import java.util.List;

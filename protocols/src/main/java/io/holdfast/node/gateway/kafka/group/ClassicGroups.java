@@ -167,7 +167,7 @@ public final class ClassicGroups implements GatewayGroups.Members, AutoCloseable
     }
 
     private synchronized CompletableFuture<Void> store(Coordinated one, long revision) {
-        if (one.storedRevision >= revision ) {
+        if (one.storedRevision >= revision) {
             rememberIfEmptied(one);
             return CompletableFuture.completedFuture(null);
         }
