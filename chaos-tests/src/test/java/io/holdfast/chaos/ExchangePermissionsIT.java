@@ -66,14 +66,14 @@ class ExchangePermissionsIT extends HealthyCluster {
 
     @Test
     void shouldListThePermissionsOnExchangesAndSubjects() {
-        grant("publish exchange listed");
+        grant("publish exchange /listed");
         grant("publish subject listed.*");
 
         assertThat(administrator
                         .get(1, "/v1/permissions?grantee=" + name)
                         .json()
                         .findValuesAsText("resource"))
-                .containsExactlyInAnyOrder("listed", "listed.*");
+                .containsExactlyInAnyOrder("/listed", "listed.*");
     }
 
     @Test
