@@ -1,16 +1,9 @@
 #!/bin/sh
-# Generates the Python stubs of the public API into a folder.
+# Generates the Python stubs of the public API into a folder. Needs: pip install grpcio-tools googleapis-common-protos
 set -eu
 unset CDPATH # with it, cd prints its folder
 protos=$(cd "$(dirname "$0")/../../proto/src/main/protobuf" && pwd)
+python=${PYTHON:-python3}
+libraries=$("$python" -c 'import sysconfig; print(sysconfig.get_path("purelib"))')
 mkdir -p "$1"
-# Without the options for HTTP: the stubs would import a package that Debian does not have.
-plain=$(mktemp -d)
-trap 'rm -r "$plain"' EXIT
-mkdir -p "$plain/holdfast/v1"
-for file in "$protos"/holdfast/v1/*.proto; do
-  sed -e '/google\/api\/annotations/d' -e '/google\.api\.http.*};/d' -e '/google\.api\.http/,/};/d' "$file" \
-    > "$plain/holdfast/v1/$(basename "$file")"
-done
-protoc -I "$plain" --python_out="$1" --grpc_out="$1" --plugin=protoc-gen-grpc="$(command -v grpc_python_plugin)" \
-  "$plain"/holdfast/v1/*.proto
+"$python" -m grpc_tools.protoc -I "$protos" -I "$libraries" --python_out="$1" --grpc_python_out="$1" "$protos"/holdfast/v1/*.proto

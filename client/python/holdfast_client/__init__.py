@@ -166,7 +166,7 @@ class AsyncSubscription(BaseSubscription[AsyncMessage], Asynchronous):
     def __aiter__(self) -> AsyncIterator[AsyncMessage]:
         return self.messages()
 
-    def __await__(self) -> Generator[Any, None, "AsyncSubscription"]:
+    def __await__(self) -> Generator[Any, None, AsyncSubscription]:
         return self.__aenter__().__await__()
 
 

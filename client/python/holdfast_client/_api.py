@@ -27,9 +27,7 @@ for _file in descriptor_pb2.FileDescriptorSet.FromString(_descriptors).file:
 
 @cache
 def message_class(name: str, package: str = "holdfast.v1") -> Any:
-    factory = cast(Any, message_factory)
-    make = getattr(factory, "GetMessageClass", None) or factory.MessageFactory(_pool).GetPrototype  # before 4.22
-    return make(_pool.FindMessageTypeByName(f"{package}.{name}"))
+    return message_factory.GetMessageClass(_pool.FindMessageTypeByName(f"{package}.{name}"))
 
 
 def encode(message: str, /, **fields: object) -> bytes:
@@ -55,7 +53,7 @@ def _convert_field(field: Any, value: Any) -> Any:
             raise TypeError(f"{field.name} must be a dict, not {value!r}")
         keys, values = (field.message_type.fields_by_name[name] for name in ("key", "value"))
         return {_convert_value(keys, key): _convert_value(values, part) for key, part in value.items()}
-    if not (field.is_repeated if hasattr(field, "is_repeated") else field.label == field.LABEL_REPEATED):
+    if not field.is_repeated:
         return _convert_value(field, value)
     if isinstance(value, bytes | bytearray | Mapping) or not isinstance(value, Iterable):
         raise TypeError(f"{field.name} must be a list, not {value!r}")

@@ -29,7 +29,7 @@ _OPTIONS = [
 class Channel:
     is_broken_by_fork: ClassVar[bool] = False
     was_used: ClassVar[bool] = False
-    _open: ClassVar[set["Channel"]] = set()
+    _open: ClassVar[set[Channel]] = set()
 
     def __init__(self, address: str, certificates: list[bytes] | None) -> None:
         Channel.was_used = True
@@ -46,7 +46,7 @@ class Channel:
         with self._translating():
             return cast(bytes, self._channel.unary_unary(method)(request, timeout, metadata))
 
-    def stream(self, method: str, requests: Iterator[bytes], metadata: Metadata) -> Generator[bytes, None, None]:
+    def stream(self, method: str, requests: Iterator[bytes], metadata: Metadata) -> Generator[bytes]:
         """Only `close` cancels it."""
         with self._translating():
             self._stream = self._channel.stream_stream(method)(requests, metadata=metadata)

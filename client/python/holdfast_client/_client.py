@@ -2,30 +2,23 @@
 
 import uuid
 from collections.abc import Callable
-from contextlib import closing
 from datetime import datetime
 from functools import wraps
-from typing import TYPE_CHECKING, Generic, TypeVar, cast
+from typing import Unpack, cast
 
 from ._api import encode, message_class
 from ._calls import Caller
 from ._checks import Seconds
 from ._lifetime import Closable, open_parts
-from ._link import Link
-from ._prepared import BasePrepared, watch
+from ._prepared import BasePrepared
 from ._publisher import Published, Publisher
 from ._receiver import Receiver, closing_when_dropped
 from ._records import Data, Fields, Headers, Record, fill_record
-from ._subscription import BaseMessage, M, to_message
-from ._waiting import P, Steps, T, blocking
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
-
-R = TypeVar("R", bound=BasePrepared)
+from ._subscription import BaseMessage, to_message
+from ._waiting import Steps, blocking
 
 
-def opener(kind: Callable[P, T]) -> Callable[P, T]:
+def opener[**P, T](kind: Callable[P, T]) -> Callable[P, T]:
     """A method with the parameters of a constructor. The client is its first argument."""
 
     @wraps(kind, updated=())
@@ -40,11 +33,10 @@ def opener(kind: Callable[P, T]) -> Callable[P, T]:
     return method
 
 
-class BaseClient(Caller, Closable, Generic[M, R]):
+class BaseClient[M: BaseMessage, R: BasePrepared](Caller, Closable):
     _message_class: type[M]
     _prepared_class: type[R]
     _publisher: Publisher | None = None
-    _can_prepare = False
 
     def _publish(
         self,
@@ -56,7 +48,7 @@ class BaseClient(Caller, Closable, Generic[M, R]):
         deliver_at: datetime | float | None = None,
         delay: Seconds | None = None,
         timeout: Seconds | None = None,
-        **fields: "Unpack[Fields]",
+        **fields: Unpack[Fields],
     ) -> Steps[Published]:
         """Sends a message to the subscribers, and stores it if a topic claims the subject. Waits for the result."""
         request = message_class("PublishMessagesRequest")()
@@ -97,7 +89,7 @@ class BaseClient(Caller, Closable, Generic[M, R]):
         headers: Headers = None,
         subject: str | None = None,
         timeout: Seconds | None = None,
-        **fields: "Unpack[Fields]",
+        **fields: Unpack[Fields],
     ) -> Steps[R]:
         """Stores a record that readers see only after its commit. The checkers of the group decide it otherwise."""
         if not group:
@@ -106,10 +98,6 @@ class BaseClient(Caller, Closable, Generic[M, R]):
         request = message_class("PublishRequest").FromString(encode("PublishRequest", topic=topic))
         rare = {**fields, "subject": subject, "message_id": message_id, "prepared_by": group}
         fill_record(request.records.add(), self._on_send, topic, value, key, headers, rare)
-        if not self._can_prepare:  # an old node would ignore prepared_by, and append the record
-            with closing(Link(self)) as link:
-                yield from self._repeat(link, lambda left: next(watch(link, group)), "none", timeout)
-            self._can_prepare = True
         response = yield from self._call_with(
             "LogService/Publish", request.SerializeToString(), "repeatable", timeout, has_items=True
         )

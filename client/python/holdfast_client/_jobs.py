@@ -45,7 +45,7 @@ def settlement_after(cause: BaseException | None) -> Settlement:
     return _failure("RETRY", repr(cause)) if isinstance(cause, Exception) else RELEASE
 
 
-def report_failure(job: "BaseJob", failure: Exception) -> None:
+def report_failure(job: BaseJob, failure: Exception) -> None:
     if not isinstance(failure, Retry | Reject):
         where = f"{job.record.topic}/{job.record.partition} at offset {job.record.offset}"
         log.warning("the handler has failed for the job of %s", where, exc_info=failure)

@@ -5,7 +5,7 @@ import os
 import sys
 from functools import cache
 from time import monotonic
-from typing import TypeVar
+from typing import Self
 from weakref import WeakKeyDictionary, ref
 
 from ._checks import Seconds
@@ -13,8 +13,6 @@ from ._cluster import Cluster
 from ._errors import HoldfastError, closed_error
 from ._log import log
 from ._waiting import Steps, awaitable, blocking, within
-
-C = TypeVar("C", bound="Closable")
 
 EXIT_SECONDS = 10
 _INTERRUPTED_SECONDS = 3
@@ -47,7 +45,7 @@ class Closable:
 
 
 class Blocking(Closable):
-    def __enter__(self: C) -> C:
+    def __enter__(self) -> Self:
         blocking(self._ready)()
         return self
 
@@ -62,14 +60,14 @@ class Blocking(Closable):
 class Asynchronous(Closable):
     _can_await = True
 
-    async def __aenter__(self: C) -> C:
+    async def __aenter__(self) -> Self:
         await awaitable(self._ready)()
         return self
 
     async def __aexit__(self, kind: object, cause: BaseException | None, traceback: object) -> None:
         await awaitable(self._exit)(cause)
 
-    async def close(self, timeout: Seconds | None = None) -> None:
+    async def close(self, timeout: Seconds | None = None) -> None:  # noqa: ASYNC109, because it then cleans up
         """Does the same as the end of an `async with` block. After the timeout, it gives up the unfinished work."""
         await awaitable(within)(timeout, self._close(None))
 
@@ -129,7 +127,7 @@ def watch_exit(pid: int) -> None:
 
 @atexit.register
 def _at_exit() -> None:
-    was_interrupted = is_interrupt(getattr(sys, "last_value", None))
+    was_interrupted = is_interrupt(getattr(sys, "last_exc", None))
     deadline = monotonic() + (_INTERRUPTED_SECONDS if was_interrupted else EXIT_SECONDS)
     for part in open_parts():
         abandon(part, deadline - monotonic())

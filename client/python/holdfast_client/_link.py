@@ -99,7 +99,7 @@ class Link:
 
     def stream(
         self, method: str, requests: Iterator[bytes], has_heartbeats: bool = True
-    ) -> Generator[tuple[Message, int], None, None]:
+    ) -> Generator[tuple[Message, int]]:
         """Yields each response with its size. Fails if the node is silent. The connection ends with the stream."""
         channel, metadata = self.connect(), self._metadata()
         ended = threading.Event()

@@ -2,14 +2,13 @@
 
 from collections.abc import AsyncIterator, Callable, Generator, Iterator
 from functools import partial, wraps
-from typing import Generic
 
-from ._waiting import P, Step, T
+from ._waiting import Step
 
-Items = Generator[Step | T, None, None]
+type Items[T] = Generator[Step | T]
 
 
-class _Loop(Generic[T]):
+class _Loop[T]:
     def __init__(self, start: Callable[[], Items[T]]) -> None:
         self._start, self._items = start, start()
 
@@ -21,7 +20,7 @@ class _Loop(Generic[T]):
             raise
 
 
-class _BlockingLoop(_Loop[T], Iterator[T]):
+class _BlockingLoop[T](_Loop[T], Iterator[T]):
     def __next__(self) -> T:
         while (item := self._advance()) is not None:
             if not isinstance(item, Step):
@@ -33,7 +32,7 @@ class _BlockingLoop(_Loop[T], Iterator[T]):
         self._items.close()
 
 
-class _AsyncLoop(_Loop[T], AsyncIterator[T]):
+class _AsyncLoop[T](_Loop[T], AsyncIterator[T]):
     async def __anext__(self) -> T:
         while (item := self._advance()) is not None:
             if not isinstance(item, Step):
@@ -45,7 +44,7 @@ class _AsyncLoop(_Loop[T], AsyncIterator[T]):
         self._items.close()
 
 
-def iterator(operation: Callable[P, Items[T]]) -> Callable[P, Iterator[T]]:
+def iterator[**P, T](operation: Callable[P, Items[T]]) -> Callable[P, Iterator[T]]:
     @wraps(operation)
     def loop(*args: P.args, **kwargs: P.kwargs) -> Iterator[T]:
         return _BlockingLoop(partial(operation, *args, **kwargs))
@@ -53,7 +52,7 @@ def iterator(operation: Callable[P, Items[T]]) -> Callable[P, Iterator[T]]:
     return loop
 
 
-def async_iterator(operation: Callable[P, Items[T]]) -> Callable[P, AsyncIterator[T]]:
+def async_iterator[**P, T](operation: Callable[P, Items[T]]) -> Callable[P, AsyncIterator[T]]:
     @wraps(operation)
     def async_loop(*args: P.args, **kwargs: P.kwargs) -> AsyncIterator[T]:
         return _AsyncLoop(partial(operation, *args, **kwargs))

@@ -7,13 +7,6 @@ _SPARE_MAX = 2000
 _GROWTH = 8  # for each poll, because a few quick jobs prove little
 
 
-class _Adaptive(int):
-    """Tells the default of `prefetch` from an explicit 1."""
-
-
-ADAPTIVE: int = _Adaptive(1)
-
-
 class Prefetch:
     def __init__(self) -> None:
         self._finished: deque[float] = deque(maxlen=_SPARE_MAX)

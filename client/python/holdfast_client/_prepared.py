@@ -2,14 +2,13 @@
 
 import asyncio
 import math
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable
 from typing import Literal, NamedTuple
 
 from ._api import Message, encode, seconds
 from ._calls import Caller
 from ._checks import Seconds, check_handler
 from ._errors import HoldfastError
-from ._link import Link
 from ._log import log
 from ._receiver import Receiver, stream_ended
 from ._subscription import BaseMessage, to_message
@@ -17,12 +16,6 @@ from ._threads import start_thread
 from ._waiting import Steps, awaitable, blocking, call_back, within
 
 Answer = Literal["commit", "roll_back", "unknown"]
-
-
-def watch(link: Link, group: str) -> Iterator[tuple[Message, int]]:
-    request = encode("WatchPreparedRequest", producer_group=group)
-    yield from link.stream("ScheduleService/WatchPrepared", iter([request]), has_heartbeats=False)
-    raise stream_ended()
 
 
 class BasePrepared:
@@ -77,8 +70,10 @@ class BaseChecker(Receiver[Question]):
         return within(self._cluster._timeout, super()._ready(), "NOT_APPLIED")
 
     def _receive(self) -> None:
-        for response, size in watch(self._link, self._group):
+        request = encode("WatchPreparedRequest", producer_group=self._group)
+        for response, size in self._link.stream("ScheduleService/WatchPrepared", iter([request]), has_heartbeats=False):
             self._put([self._to_question(response.topic, response.prepared)] if response.topic else [], size)
+        raise stream_ended()
 
     def _to_question(self, topic: str, prepared: Message) -> Question:
         record, time = to_message(BaseMessage, self._cluster, prepared.record), seconds(prepared.prepare_time)

@@ -97,7 +97,7 @@ class ProxyChannel:
         [response] = self._exchange((method, request, timeout, metadata), None)
         return response
 
-    def stream(self, method: str, requests: Iterator[bytes], metadata: Metadata) -> Generator[bytes, None, None]:
+    def stream(self, method: str, requests: Iterator[bytes], metadata: Metadata) -> Generator[bytes]:
         return self._exchange((method, None, None, metadata), requests)
 
     def close(self) -> None:
@@ -105,7 +105,7 @@ class ProxyChannel:
             with self._calls.socket, suppress(OSError):
                 self._calls.socket.shutdown(socket.SHUT_RDWR)
 
-    def _exchange(self, call: object, requests: Iterator[bytes] | None) -> Generator[bytes, None, None]:
+    def _exchange(self, call: object, requests: Iterator[bytes] | None) -> Generator[bytes]:
         outcome: Outcome = "NOT_APPLIED"
         try:
             with self._calls.connect() as own, own.makefile("rb") as responses:

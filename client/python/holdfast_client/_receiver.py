@@ -7,7 +7,7 @@ from collections import deque
 from collections.abc import Sequence
 from contextlib import AbstractContextManager, nullcontext
 from time import monotonic
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from ._checks import Seconds, count, duration
 from ._cluster import Cluster
@@ -16,9 +16,7 @@ from ._lifetime import Part, abandon
 from ._link import GRACE_SECONDS, Link
 from ._records import Received
 from ._threads import start_thread
-from ._waiting import Monitor, Steps, T, Wait
-
-R = TypeVar("R", bound="Receiver[Any]")
+from ._waiting import Monitor, Steps, Wait
 
 INBOX_BYTES_MAX = 8 << 20
 _ITEM_BYTES = 400  # of the objects that each item in the inbox needs
@@ -28,7 +26,7 @@ def stream_ended() -> HoldfastError:
     return HoldfastError("UNAVAILABLE", "NOT_APPLIED", "the node has ended the stream", 0)
 
 
-class Receiver(Part, Generic[T]):
+class Receiver[T](Part):
     """After its first response, it outlasts an outage of any length. The monitor guards all state."""
 
     _opens_at_once = False
@@ -156,7 +154,7 @@ class Receiver(Part, Generic[T]):
         self._unregister()
 
 
-def closing_when_dropped(receiver: R) -> R:
+def closing_when_dropped[R: Receiver[Any]](receiver: R) -> R:
     """The threads keep a receiver alive. So the application gets a second object with the same attributes."""
     handle = object.__new__(type(receiver))
     handle.__dict__ = receiver.__dict__
@@ -164,7 +162,7 @@ def closing_when_dropped(receiver: R) -> R:
     return handle
 
 
-def _on_dropped(receiver: "Receiver[Any]") -> None:
+def _on_dropped(receiver: Receiver[Any]) -> None:
     if not receiver._is_closing:
         # The collector can run in any thread and under any lock, so this function must not wait.
         _thread.start_new_thread(abandon, (receiver,))

@@ -43,7 +43,7 @@ class Receipt:
     _deadline: float
     _number: int
 
-    def __init__(self, sender: "Sender", data: bytes, elements: int, on_done: Callback | None) -> None:
+    def __init__(self, sender: Sender, data: bytes, elements: int, on_done: Callback | None) -> None:
         self._sender, self._data, self._elements, self._on_done = sender, data, elements, on_done
         self._result: Any = None
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Literal, NamedTuple, TypeVar
+from typing import Any, Literal, NamedTuple
 
 from ._api import Message, encode
 from ._checks import Seconds, check_functions
@@ -36,10 +36,7 @@ class BaseMessage:
         yield from self._client._reply(self, value, headers=headers, timeout=timeout)
 
 
-M = TypeVar("M", bound=BaseMessage)
-
-
-def to_message(kind: type[M], client: Cluster, record: Message, source: Message = None) -> M:
+def to_message[M: BaseMessage](kind: type[M], client: Cluster, record: Message, source: Message = None) -> M:
     """`source` is the SubjectMessage of a stored message."""
     headers, time = record.headers, record.event_time
     at = source.stored if source else None
@@ -76,7 +73,7 @@ def _warn(missed: Missed) -> None:
     log.warning("a subscription has missed messages: %s", causes[missed.reason])
 
 
-class BaseSubscription(Receiver[M | Missed]):
+class BaseSubscription[M: BaseMessage](Receiver[M | Missed]):
     """Threads and tasks can share it. Each message goes to one loop."""
 
     _message_class: type[M]

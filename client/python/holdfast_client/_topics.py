@@ -1,7 +1,7 @@
 """Creates, changes and deletes topics: TopicService."""
 
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any, NamedTuple, TypedDict
+from typing import Any, NamedTuple, TypedDict, Unpack
 
 from ._api import Message, decode
 from ._calls import Caller
@@ -9,9 +9,6 @@ from ._checks import Seconds
 from ._errors import HoldfastError
 from ._link import Effect
 from ._waiting import Steps
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 
 class TopicSettings(TypedDict, total=False):
@@ -60,7 +57,7 @@ class BaseTopics:
     def __init__(self, cluster: Caller) -> None:
         self._cluster = cluster
 
-    def _create(self, name: str, *, exist_ok: bool = False, **config: "Unpack[TopicSettings]") -> Steps[Topic]:
+    def _create(self, name: str, *, exist_ok: bool = False, **config: Unpack[TopicSettings]) -> Steps[Topic]:
         """Takes the fields of TopicConfig, such as `partitions=3`. With `exist_ok`, an existing topic is returned."""
         try:
             return _topic((yield from self._call("CreateTopic", name=name, config=config)).topic)
@@ -84,7 +81,7 @@ class BaseTopics:
             token = page.next_page_token
         return topics
 
-    def _update(self, name: str, **config: "Unpack[TopicSettings]") -> Steps[Topic]:
+    def _update(self, name: str, **config: Unpack[TopicSettings]) -> Steps[Topic]:
         """Changes only the given settings. None stands for the default."""
         response = yield from self._call("UpdateTopic", name=name, config=config, update_mask={"paths": list(config)})
         return _topic(response.topic)

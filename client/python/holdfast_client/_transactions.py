@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from time import monotonic
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import Any, Unpack
 
 from ._api import encode, message_class
 from ._checks import Seconds, check_handler, count, duration, positive
@@ -19,15 +19,12 @@ from ._sender import BUFFER_BYTES, REQUEST_BYTES_MAX
 from ._waiting import Background, Steps, blocking, call_back, within
 from ._worker import BaseWorker
 
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
-
 _Request = message_class("PublishRequest")
 _REQUEST_ELEMENTS_MAX = 5000
 
 
 class BaseTransaction(Closable):
-    def __init__(self, owner: "BaseTransactions[Any]") -> None:
+    def __init__(self, owner: BaseTransactions[Any]) -> None:
         self._owner = owner
         self._inputs: list[ConsumedRecords | LeasedJob] = []
         self._requests: dict[str, list[bytearray]] = {}  # by topic
@@ -45,7 +42,7 @@ class BaseTransaction(Closable):
         key: Data = None,
         headers: Headers = None,
         subject: str | None = None,
-        **fields: "Unpack[Fields]",
+        **fields: Unpack[Fields],
     ) -> None:
         """Adds a record. The transaction keeps it in memory until the commit, so this method never waits."""
         if not self._is_open:
@@ -131,10 +128,7 @@ class BaseTransaction(Closable):
         self._drop(cause)
 
 
-X = TypeVar("X", bound=BaseTransaction)
-
-
-class BaseTransactions(Part, Generic[X]):
+class BaseTransactions[X: BaseTransaction](Part):
     _transaction_class: type[X]
     _closes_last = True
 

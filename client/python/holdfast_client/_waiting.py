@@ -12,14 +12,11 @@ from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from dataclasses import dataclass, replace
 from functools import wraps
 from time import monotonic
-from typing import Any, Generic, ParamSpec, TypeVar, cast
+from typing import Any, cast
 
 from ._checks import Seconds, duration
 from ._errors import Outcome, timeout_error
 from ._threads import start_thread
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 
 class Monitor(threading.Condition):
@@ -50,7 +47,7 @@ class Step:
 
 LET_OTHER_TASKS_RUN = Step()
 
-Steps = Generator[Step, None, T]
+type Steps[T] = Generator[Step, None, T]
 
 
 @dataclass
@@ -111,7 +108,7 @@ def call_back(function: Callable[..., object], *arguments: object) -> Steps[obje
     return result
 
 
-def within(timeout: Seconds | None, steps: Steps[T], outcome: Outcome = "UNKNOWN") -> Steps[T]:
+def within[T](timeout: Seconds | None, steps: Steps[T], outcome: Outcome = "UNKNOWN") -> Steps[T]:
     """Ends the steps as a cancellation does, and raises DEADLINE_EXPIRED, if they still wait after the timeout."""
     if timeout is None:
         return (yield from steps)
@@ -133,7 +130,7 @@ def within(timeout: Seconds | None, steps: Steps[T], outcome: Outcome = "UNKNOWN
                     raise timeout_error(f"check the cluster, or allow more time than {seconds:.3g} s", outcome)
 
 
-class Background(Generic[T]):
+class Background[T]:
     """Runs a function in a thread of its own."""
 
     _result: T
@@ -163,7 +160,7 @@ class Background(Generic[T]):
         return self._result
 
 
-def blocking(operation: Callable[P, Steps[T]]) -> Callable[P, T]:
+def blocking[**P, T](operation: Callable[P, Steps[T]]) -> Callable[P, T]:
     @wraps(operation)
     def method(*args: P.args, **kwargs: P.kwargs) -> T:
         steps = operation(*args, **kwargs)
@@ -178,7 +175,7 @@ def blocking(operation: Callable[P, Steps[T]]) -> Callable[P, T]:
     return method
 
 
-def awaitable(operation: Callable[P, Steps[T]]) -> Callable[P, Coroutine[Any, Any, T]]:
+def awaitable[**P, T](operation: Callable[P, Steps[T]]) -> Callable[P, Coroutine[Any, Any, T]]:
     @wraps(operation)
     async def method(*args: P.args, **kwargs: P.kwargs) -> T:
         steps = operation(*args, **kwargs)

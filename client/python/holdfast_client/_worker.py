@@ -8,7 +8,6 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from datetime import timedelta
 from time import monotonic
-from typing import TypeVar
 
 from ._api import encode
 from ._checks import Seconds, check_handler, count
@@ -18,13 +17,11 @@ from ._leases import RELEASE, Lease, Leases
 from ._link import SILENCE_SECONDS
 from ._log import log
 from ._loops import Items
-from ._prefetch import ADAPTIVE, Prefetch
+from ._prefetch import Prefetch
 from ._receiver import INBOX_BYTES_MAX, Receiver
 from ._records import Start, new_group
 from ._together import Together
 from ._waiting import LET_OTHER_TASKS_RUN, Steps, Wait, call_back
-
-J = TypeVar("J", bound=BaseJob)
 
 _POLL_SECONDS = 1  # a close waits for the poll, because the records of a cancelled one can stay leased
 _RECORDS_MAX = 10_000
@@ -38,7 +35,7 @@ def _thread_or_task() -> object:
     return threading.get_ident()
 
 
-class BaseWorker(Receiver[J]):
+class BaseWorker[J: BaseJob](Receiver[J]):
     """Leases more records as the loops of the application need them. Threads and tasks can share a worker."""
 
     _job_class: type[J]
@@ -51,7 +48,7 @@ class BaseWorker(Receiver[J]):
         *,
         start: Start = "earliest",
         create: bool | Mapping[str, object] = True,
-        prefetch: int = ADAPTIVE,
+        prefetch: int | None = None,
         lease: timedelta | float | None = None,
         member: str | None = None,
         selector: str = "",
@@ -67,7 +64,7 @@ class BaseWorker(Receiver[J]):
             create_with=new_group(start, create),
             selector=selector,
         )
-        self._fixed_prefetch = None if prefetch is ADAPTIVE else count("prefetch", prefetch)
+        self._fixed_prefetch = None if prefetch is None else count("prefetch", prefetch)
         self._prefetch, self._group_id, self._waiting_loops = Prefetch(), 0, 0
         self._wake_at = 0  # a loop that leaves no more jobs in the inbox wakes the thread that polls
         self._last_taken: tuple[Lease, object] | None = None

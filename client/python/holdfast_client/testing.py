@@ -96,7 +96,7 @@ class Node:
         if self._process.stdin and not self._process.stdin.closed:
             self._process.communicate(b"\n", timeout=120)  # a line, because a forked child keeps the pipe open
 
-    def __enter__(self) -> "Node":
+    def __enter__(self) -> Node:
         return self
 
     def __exit__(self, kind: object, cause: object, traceback: object) -> None:

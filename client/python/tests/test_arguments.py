@@ -1,5 +1,5 @@
 import time
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from functools import partial
 
 from support import WithTopic
@@ -22,7 +22,7 @@ class ArgumentsTest(WithTopic):
             ("give delay", partial(send, deliver_at=timedelta(hours=1))),
             ("give delay", partial(send, deliver_at=3600)),
             ("seconds since 1970", partial(send, event_time=time.time() * 1000)),
-            ("in seconds", partial(send, ttl=datetime.now(timezone.utc))),
+            ("in seconds", partial(send, ttl=datetime.now(UTC))),
             ("0 or more", partial(send, ttl=-1)),
             ("to a year", partial(send, delay=time.time())),
             ("not both", partial(send, delay=1, deliver_at=time.time())),

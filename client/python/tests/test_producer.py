@@ -1,11 +1,11 @@
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 from support import WithTopic, numbers, until
 
 
 class ProducerTest(WithTopic):
     def test_stores_all_parts_of_a_record(self):
-        when = datetime(2020, 1, 2, tzinfo=timezone.utc)
+        when = datetime(2020, 1, 2, tzinfo=UTC)
         headers = [("a", b"1"), ("a", b""), ("b", None)]
         with self.client.producer(self.topic) as producer:
             receipt = producer.send("ü", key=b"", headers=headers, event_time=when, message_id="m", reply_to="r")
