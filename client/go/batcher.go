@@ -115,7 +115,7 @@ func (b *batcher[In, Out]) attempt(node link) error {
 		return nil
 	}
 	first := b.sending[0].caller
-	ctx, cancel := context.WithCancel(withoutCancel{first})
+	ctx, cancel := context.WithCancel(context.WithoutCancel(first))
 	defer cancel()
 	b.cancelCall = cancel
 	b.Unlock()

@@ -5,7 +5,7 @@ package holdfast
 import (
 	"context"
 	"fmt"
-	"math/rand"
+	"math/rand/v2"
 	"net"
 	"strconv"
 	"strings"
@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
@@ -42,7 +43,6 @@ type Client struct {
 	end      func()
 
 	messages, replies *batcher[*pb.Record, *pb.MessageResult]
-	canPrepare        atomic.Bool
 	retryLoggedAt     atomic.Int64 // in seconds since 1970
 }
 
@@ -51,8 +51,7 @@ func NewClient(config Config) (*Client, error) {
 	if err := config.fillDefaults(); err != nil {
 		return nil, err
 	}
-	// The gRPC of Debian 12 lacks the successors of WithInsecure and Dial.
-	security := grpc.WithInsecure()
+	security := grpc.WithTransportCredentials(insecure.NewCredentials())
 	if config.Certificates != "" {
 		tls, err := readCertificates(config.Certificates)
 		if err != nil {
@@ -72,7 +71,7 @@ func NewClient(config Config) (*Client, error) {
 		}
 		client.nodes = append(client.nodes, node)
 	}
-	client.current.Store(rand.New(rand.NewSource(time.Now().UnixNano())).Int31n(int32(len(client.nodes))))
+	client.current.Store(rand.Int32N(int32(len(client.nodes))))
 	return client, nil
 }
 
@@ -83,7 +82,7 @@ func dial(address string, security grpc.DialOption) (*grpc.ClientConn, error) {
 	}
 	delays := backoff.DefaultConfig
 	delays.MaxDelay = retryDelayMax
-	return grpc.Dial("passthrough:///"+address, security, grpc.WithUserAgent("holdfast-go"), grpc.WithNoProxy(),
+	return grpc.NewClient("passthrough:///"+address, security, grpc.WithUserAgent("holdfast-go"), grpc.WithNoProxy(),
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: delays, MinConnectTimeout: 3 * time.Second}),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 5 * time.Second}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(80<<20)))

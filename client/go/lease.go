@@ -44,7 +44,7 @@ func newJob(p *pool, delivery *pb.Delivery, arrival time.Time) *job {
 		j.leaseMax = delivery.LeaseTotalMax.AsDuration()
 	}
 	j.end.Store(int64(j.lease))
-	j.leased, j.endLease = context.WithCancel(withoutCancel{p.ctx})
+	j.leased, j.endLease = context.WithCancel(context.WithoutCancel(p.ctx))
 	j.extending, j.stopExtending = context.WithCancel(j.leased)
 	go j.extend()
 	return j
@@ -65,7 +65,7 @@ func (j *job) extend() {
 		err := j.send(inTime, &pb.Settlement{Outcome: pb.Outcome_OUTCOME_EXTEND, Delay: j.pool.poll.Lease})
 		cancel()
 		if err == nil {
-			j.end.Store(int64(smaller(sent+j.lease, j.leaseMax)))
+			j.end.Store(int64(min(sent+j.lease, j.leaseMax)))
 			continue
 		} else if HasReason(err, "LEASE_TOTAL_REACHED") {
 			sleep(j.extending, j.leaseMax-time.Since(j.arrival))
@@ -105,7 +105,7 @@ func newSettler(client *Client, poll *pb.PollRequest) *settler {
 			for _, s := range settlements {
 				request.Settlements = append(request.Settlements, s.Settlement)
 				// If the node is silent, another one must get the request before the lease ends.
-				node.timeout = smaller(node.timeout, settleTimeoutMin+s.lease/6)
+				node.timeout = min(node.timeout, settleTimeoutMin+s.lease/6)
 			}
 			response, err := pb.NewQueueServiceClient(node).Settle(ctx, request)
 			return response.GetResults(), err

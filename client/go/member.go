@@ -45,7 +45,7 @@ type rewind struct {
 func (c *Consumer) join(ctx context.Context, node link, rack *pb.RackPreference) (_ *member, err error) {
 	m := &member{Consumer: c}
 	// Once it is open, the stream outlives ctx, for the last commit.
-	m.ctx, m.cancel = context.WithCancel(withoutCancel{ctx})
+	m.ctx, m.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	joined := make(chan struct{})
 	afterEnd(ctx, joined, m.cancel)
 	defer func() {

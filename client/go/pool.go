@@ -50,7 +50,7 @@ func newPool(ctx context.Context, w *Worker, handler func(context.Context, *pb.D
 		p.concurrency = 1
 	}
 	p.ctx, p.stop = context.WithCancel(ctx)
-	p.settling, p.endSettling = context.WithCancel(withoutCancel{ctx})
+	p.settling, p.endSettling = context.WithCancel(context.WithoutCancel(ctx))
 	return p
 }
 
@@ -74,7 +74,7 @@ func (p *pool) room() int {
 	case chosen > 0 || len(p.ready) > p.prefetch/2:
 		return 0
 	}
-	return smaller(free+p.prefetch-len(p.ready), concurrencyMax)
+	return min(free+p.prefetch-len(p.ready), concurrencyMax)
 }
 
 func (p *pool) add(deliveries []*pb.Delivery) {
@@ -151,8 +151,8 @@ func (p *pool) resize(handlerTime time.Duration) {
 		p.handlerTime = handlerTime
 	}
 	p.handlerTime += (handlerTime - p.handlerTime) / 8
-	needed := smaller(time.Duration(p.concurrency)*prefetchTime/(p.handlerTime+1), prefetchMax)
-	p.prefetch = smaller(int(needed), p.prefetch+prefetchGrowth)
+	needed := min(time.Duration(p.concurrency)*prefetchTime/(p.handlerTime+1), prefetchMax)
+	p.prefetch = min(int(needed), p.prefetch+prefetchGrowth)
 }
 
 // settle ends a job without waiting for the node.

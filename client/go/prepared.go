@@ -48,9 +48,6 @@ func (c *Client) Prepare(ctx context.Context, topic, group string, record *pb.Re
 	}
 	// The partition knows a repeated record by its message id.
 	if err := c.retry(ctx, func(node link) error {
-		if err := c.checkCanPrepare(ctx, node); err != nil {
-			return fromCall(err).withOutcome(NotApplied)
-		}
 		response, err := pb.NewLogServiceClient(node).Publish(ctx, &pb.PublishRequest{Topic: topic, Records: []*pb.Record{record}})
 		if err != nil {
 			return err
@@ -61,24 +58,6 @@ func (c *Client) Prepare(ctx context.Context, topic, group string, record *pb.Re
 		return nil, err
 	}
 	return prepared, nil
-}
-
-// checkCanPrepare fails below feature level 4, where an old node would publish a prepared record at once.
-func (c *Client) checkCanPrepare(ctx context.Context, node link) error {
-	if c.canPrepare.Load() {
-		return nil
-	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	// A watcher of a real group could get a question that is meant for a checker.
-	stream, err := pb.NewScheduleServiceClient(node).WatchPrepared(ctx, &pb.WatchPreparedRequest{ProducerGroup: randomID()})
-	if err == nil {
-		_, err = receive(stream.Recv, cancel)
-	}
-	if err == nil {
-		c.canPrepare.Store(true)
-	}
-	return err
 }
 
 // Commit appends the record to the log, once. It fails with ALREADY_DECIDED if the record was rolled back.
@@ -158,8 +137,6 @@ func (c *Client) CancelScheduled(ctx context.Context, topic, scheduleID string) 
 
 func randomID() string {
 	id := make([]byte, 16)
-	if _, err := rand.Read(id); err != nil {
-		panic(err) // as newer versions of Go do
-	}
+	rand.Read(id) // never fails
 	return hex.EncodeToString(id)
 }

@@ -94,7 +94,7 @@ func (c *Client) Read(ctx context.Context, request *pb.FollowRequest, handler Ha
 				handlerErr = handleDeleted(handler.Deleted, "Handler.Deleted", request.Topic, response.Deleted)
 			}
 			for i := 0; i < len(response.Records) && handlerErr == nil && ctx.Err() == nil; i++ {
-				handlerErr = c.handleRecord(withoutCancel{ctx}, Received{StoredRecord: response.Records[i], Topic: request.Topic}, handle)
+				handlerErr = c.handleRecord(context.WithoutCancel(ctx), Received{StoredRecord: response.Records[i], Topic: request.Topic}, handle)
 			}
 		}
 		return nil

@@ -127,5 +127,5 @@ func (c *Client) reportRetry(node link, err error) {
 
 // stopTimeout limits the last commit or settlement of a receiver that stops.
 func (c *Client) stopTimeout() time.Duration {
-	return smaller(c.config.RequestTimeout, silenceMax)
+	return min(c.config.RequestTimeout, silenceMax)
 }

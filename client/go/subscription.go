@@ -40,7 +40,7 @@ type Missed struct {
 func (c *Client) Subscribe(ctx context.Context, request *pb.SubscribeRequest) (*Subscription, error) {
 	request = clone(request)
 	request.MessagePositions = true
-	lifetime, cancel := context.WithCancel(withoutCancel{ctx})
+	lifetime, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	afterEnd(c.lifetime, lifetime.Done(), cancel)
 	s := &Subscription{client: c, subjects: request.Subjects, lifetime: lifetime, close: cancel, responses: make(chan *pb.SubscribeResponse)}
 	s.advance(request.GetAfter())
@@ -104,7 +104,7 @@ func (s *Subscription) Read(ctx context.Context, handler func(context.Context, *
 		for ; len(s.current.Messages) > 0; s.current.Messages = s.current.Messages[1:] {
 			if ctx.Err() != nil || s.lifetime.Err() != nil {
 				break
-			} else if err := s.deliver(withoutCancel{ctx}, s.current.Messages[0], handler); err != nil {
+			} else if err := s.deliver(context.WithoutCancel(ctx), s.current.Messages[0], handler); err != nil {
 				return err
 			}
 		}

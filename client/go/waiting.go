@@ -59,7 +59,7 @@ func withDefaultTimeout(ctx context.Context, timeout time.Duration) (context.Con
 
 // linger returns a context that ends some time after ctx.
 func linger(ctx context.Context, delay time.Duration) (context.Context, func()) {
-	lingering, cancel := context.WithCancel(withoutCancel{ctx})
+	lingering, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	afterEnd(ctx, lingering.Done(), func() {
 		sleep(lingering, delay)
 		cancel()
@@ -80,18 +80,4 @@ func afterEnd(ctx context.Context, unless <-chan struct{}, call func()) {
 		case <-unless:
 		}
 	}()
-}
-
-// The Go of Debian 12 lacks context.WithoutCancel and min.
-type withoutCancel struct{ context.Context }
-
-func (withoutCancel) Deadline() (time.Time, bool) { return time.Time{}, false }
-func (withoutCancel) Done() <-chan struct{}       { return nil }
-func (withoutCancel) Err() error                  { return nil }
-
-func smaller[T int | time.Duration](a, b T) T {
-	if a < b {
-		return a
-	}
-	return b
 }

@@ -1,7 +1,19 @@
 module example
 
-go 1.25.0
+go 1.27
 
-require holdfast.invalid/client v0.0.0
+require (
+	google.golang.org/protobuf v1.36.12
+	holdfast.invalid/client v0.0.0
+)
+
+require (
+	golang.org/x/net v0.65.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
+	golang.org/x/text v0.45.0 // indirect
+	google.golang.org/genproto/googleapis/api v0.0.0-20261221170044-6871568f69e5 // indirect
+	google.golang.org/genproto/googleapis/rpc v0.0.0-20261221170044-6871568f69e5 // indirect
+	google.golang.org/grpc v1.86.0 // indirect
+)
 
 replace holdfast.invalid/client => ../../client/go
