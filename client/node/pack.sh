@@ -1,5 +1,5 @@
 #!/bin/sh
-# Writes holdfast-client-VERSION.tgz into a folder. Needs Node.js and npm.
+# Writes holdfast-client-VERSION.tgz into a folder. Needs npm.
 set -eu
 unset CDPATH # with it, cd prints its folder
 mkdir -p "${1:?usage: pack.sh OUT_FOLDER}"

@@ -4,7 +4,7 @@ import { check, checkStrings } from './checks';
 import { Cluster } from './cluster';
 import { Consumer, type ConsumerOptions } from './consumer';
 import { checkItems } from './errors';
-import { type Check, Checker, type PreparedRecord, Preparer } from './prepared';
+import { type Check, Checker, prepare, type PreparedRecord } from './prepared';
 import { Producer, type ProducerOptions } from './producer';
 import { type Message, Publisher, type PublishOptions, type PublishResult } from './publisher';
 import { Reader, type ReaderOptions } from './reader';
@@ -42,13 +42,11 @@ export class Client implements AsyncDisposable {
   readonly topics: Topics;
   readonly #cluster: Cluster;
   readonly #publisher: Publisher;
-  readonly #preparer: Preparer;
 
   constructor(options: ClientOptions | string = {}) {
     this.#cluster = new Cluster(typeof options === 'string' ? { addresses: options } : options);
     this.topics = new Topics(this.#cluster);
     this.#publisher = new Publisher(this.#cluster);
-    this.#preparer = new Preparer(this.#cluster);
     REGISTRIES.set(this, new Registry(this.#cluster));
   }
 
@@ -101,7 +99,7 @@ export class Client implements AsyncDisposable {
 
   /** Stores a record outside the log, until the program or a checker of the producer group decides. */
   prepare(topic: string, group: string, record: ProducerRecord, options: WaitOptions = {}): Promise<PreparedRecord> {
-    return this.#preparer.prepare(topic, group, record, options);
+    return prepare(this.#cluster, topic, group, record, options);
   }
 
   /** Resolves when the checker gets questions. It runs until it is closed. */

@@ -37,35 +37,18 @@ export class PreparedRecord {
   readonly #request = () => ({ topic: this.topic, scheduleId: this.scheduleId, messageId: this.messageId });
 }
 
-export class Preparer {
-  #isSupported = false;
-
-  constructor(private readonly cluster: Cluster) {}
-
-  async prepare(topic: string, group: string, record: ProducerRecord, options: WaitOptions): Promise<PreparedRecord> {
-    check('topic', topic, 'string');
-    check('group', group, 'string');
-    const message = toApi(record, topic, this.cluster.hooks);
-    const messageId = message.messageId || randomUUID();
-    // The copy lets the caller use its buffers again.
-    const request = LogService.Publish.requestSerialize({ topic, records: [{ ...message, messageId, preparedBy: group }] });
-    return this.cluster.within('prepare', options, async (patience) => {
-      if (!this.#isSupported) await this.#checkSupport(patience);
-      // The partition takes a repeated request for a duplicate.
-      const { results } = await this.cluster.call({ ...LogService.Publish, requestSerialize: () => request }, () => ({}), { ...patience, check: checkItems });
-      return new PreparedRecord(this.cluster, topic, results[0].scheduleId, messageId);
-    });
-  }
-
-  /** An old node would publish the record at once. A watch fails below feature level 4, and one of an unused group takes no questions. */
-  async #checkSupport({ deadline }: Patience): Promise<void> {
-    const watch = () => ({ producerGroup: randomUUID() });
-    for await (const [, stream] of this.cluster.stream(ScheduleService.WatchPrepared, watch, { signal: new AbortController().signal, deadline })) {
-      stream.cancel();
-      break;
-    }
-    this.#isSupported = true;
-  }
+/** @internal */
+export async function prepare(cluster: Cluster, topic: string, group: string, record: ProducerRecord, options: WaitOptions): Promise<PreparedRecord> {
+  check('topic', topic, 'string');
+  check('group', group, 'string');
+  const message = toApi(record, topic, cluster.hooks);
+  const messageId = message.messageId || randomUUID();
+  // The copy lets the caller use its buffers again.
+  const request = LogService.Publish.requestSerialize({ topic, records: [{ ...message, messageId, preparedBy: group }] });
+  // The partition takes a repeated request for a duplicate.
+  const { results } = await cluster.within('prepare', options, (patience) =>
+    cluster.call({ ...LogService.Publish, requestSerialize: () => request }, () => ({}), { ...patience, check: checkItems }));
+  return new PreparedRecord(cluster, topic, results[0].scheduleId, messageId);
 }
 
 /** Answers the questions about the undecided records of a producer group, one at a time. */

@@ -134,16 +134,6 @@ test('opens a stream again, once, when its login has expired', async (t) => {
   assert.equal(calls, 2);
 });
 
-test('prepares no record on a node that would publish it at once', async (t) => {
-  setVariables(t, {});
-  const server = new Server();
-  const port = await promisify(server.bindAsync).call(server, '127.0.0.1:0', ServerCredentials.createInsecure());
-  const client = connect(t, `127.0.0.1:${port}`);
-  t.after(() => server.forceShutdown());
-
-  await assert.rejects(client.prepare('t', 'g', {}), { reason: 'UNIMPLEMENTED', message: /WatchPrepared/ });
-});
-
 test('reads contexts as an editor saves them', async (t) => {
   const folder = folderWithAuthority(t);
   mkdirSync(`${folder}/holdfast`);

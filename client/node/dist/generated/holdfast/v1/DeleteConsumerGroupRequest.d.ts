@@ -1,0 +1,6 @@
+export interface DeleteConsumerGroupRequest {
+    'name'?: (string);
+}
+export interface DeleteConsumerGroupRequest__Output {
+    'name': (string);
+}

@@ -1,0 +1,9 @@
+import type { ResponseHeader as _holdfast_v1_ResponseHeader, ResponseHeader__Output as _holdfast_v1_ResponseHeader__Output } from '../../holdfast/v1/ResponseHeader';
+export interface DeleteSchemasResponse {
+    'header'?: (_holdfast_v1_ResponseHeader | null);
+    'versions'?: (number)[];
+}
+export interface DeleteSchemasResponse__Output {
+    'header': (_holdfast_v1_ResponseHeader__Output | null);
+    'versions': (number)[];
+}

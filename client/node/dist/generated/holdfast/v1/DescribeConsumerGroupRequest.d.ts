@@ -1,0 +1,6 @@
+export interface DescribeConsumerGroupRequest {
+    'name'?: (string);
+}
+export interface DescribeConsumerGroupRequest__Output {
+    'name': (string);
+}

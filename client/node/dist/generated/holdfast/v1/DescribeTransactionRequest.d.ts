@@ -1,0 +1,6 @@
+export interface DescribeTransactionRequest {
+    'id'?: (string);
+}
+export interface DescribeTransactionRequest__Output {
+    'id': (string);
+}

@@ -1,0 +1,16 @@
+/**
+ * See CommitPreparedRequest.
+ */
+export interface RollBackPreparedRequest {
+    'topic'?: (string);
+    'scheduleId'?: (string);
+    'messageId'?: (string);
+}
+/**
+ * See CommitPreparedRequest.
+ */
+export interface RollBackPreparedRequest__Output {
+    'topic': (string);
+    'scheduleId': (string);
+    'messageId': (string);
+}

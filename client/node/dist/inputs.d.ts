@@ -1,0 +1,19 @@
+import type { TransactionRef } from './generated/holdfast/v1/TransactionRef';
+import type { Patience } from './cluster';
+import type { WriteOutcome } from './errors';
+export interface Input {
+    /** Whether an abort has given the input to others, so that it cannot be staged again. */
+    isSpent(): boolean;
+    /** Makes the input a part of the transaction. */
+    stage(transaction: TransactionRef, patience: Patience): Promise<void>;
+}
+/** Gets the outcome of the transaction, which never rejects. The input counts as processed only if that is APPLIED. */
+export type TakeInput = (outcome: Promise<WriteOutcome>) => Input;
+/** By consumer, and by job. */
+export declare const INPUTS: WeakMap<object, TakeInput>;
+export interface TakenInput {
+    input?: Input;
+    /** The first call counts. */
+    end: (outcome: WriteOutcome) => void;
+}
+export declare function takeInput(source?: object): TakenInput;

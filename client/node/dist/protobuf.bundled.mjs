@@ -1,0 +1,2 @@
+import './require.mjs';
+export * from './protobuf.js';
