@@ -1,7 +1,7 @@
 #!/bin/sh
 # Compares Python's worker with pika on a quorum queue of RabbitMQ, and a subscriber in Node.js with the NATS client on nats-server. Each
 # system has three nodes, and Holdfast has Ratis. All run at once and take turns. Takes about 6 minutes. Needs rabbitmq-server,
-# nats-server, npm, and a Python with grpcio, protobuf and pika.
+# nats-server, npm, and the Python of .ci/install, or another one with the libraries of .ci/requirements.txt.
 #
 #   bench/client-peers.sh
 #   LOADS=subscribe ROUNDS=5 bench/client-peers.sh
@@ -16,7 +16,7 @@
 . "$(dirname "$0")/lib.sh"
 # shellcheck source=rabbitmq.sh
 . "$here/rabbitmq.sh"
-python=${PYTHON:-/usr/bin/python3}
+python=${PYTHON:-/opt/holdfast-ci/venv/bin/python}
 loads=${LOADS:-work subscribe}
 seconds=${SECONDS_EACH:-5}
 results=$work/client-peers-results

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Compares the packages for Python and Node.js with kafka-python and kafkajs, on one cluster of three nodes with Ratis. Takes about
-# 4 minutes. Needs Linux, npm, and a Python with grpcio, protobuf, kafka-python and crc32c, without which kafka-python is much slower.
+# 4 minutes. Needs Linux, npm, and the Python of .ci/install, or another one with the libraries of .ci/requirements.txt.
 #
 #   bench/clients.sh
 #   PYTHON=venv/bin/python CLIENTS="holdfast-python kafka-python" bench/clients.sh
@@ -16,7 +16,7 @@
 # Variables: SECONDS_EACH (3), ROUNDS (3), WARM_ROUNDS (1), BACKLOG (1000000 records), OUTAGE_SECONDS (16), BENCH_WORK.
 # shellcheck source=lib.sh
 . "$(dirname "$0")/lib.sh"
-python=${PYTHON:-/usr/bin/python3}
+python=${PYTHON:-/opt/holdfast-ci/venv/bin/python}
 clients=${CLIENTS:-holdfast-python kafka-python holdfast-node kafkajs}
 seconds=${SECONDS_EACH:-3}
 backlog=${BACKLOG:-1000000}

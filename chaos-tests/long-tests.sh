@@ -27,8 +27,7 @@ describe() {
     amqp)
       about="the tests of amqp091-go"
       need_source golang-github-rabbitmq-amqp091-go 1.5.0
-      need "the package golang-go" command -v go
-      need "the package golang-uber-goleak-dev" test -d /usr/share/gocode/src/go.uber.org/goleak ;;
+      need Go command -v go ;;
     mqtt)
       about="the tests of Mosquitto"
       need_source mosquitto 2.0.11
@@ -48,8 +47,8 @@ describe() {
     serializers)
       about="Confluent's serializers, with the schema registry"
       need_namespaces
-      need "the packages npm, iproute2 and protobuf-compiler" which npm ip protoc
-      need "the PYTHON that chaos-tests/compat/schemas/serializers.sh describes" "${PYTHON:-python3}" -c 'import confluent_kafka, fastavro' ;;
+      need "npm, and the package iproute2" which npm ip
+      need "the PYTHON that chaos-tests/compat/schemas/serializers.sh describes" "${PYTHON:-python3}" -c 'import confluent_kafka.schema_registry.avro, grpc_tools' ;;
     rocketmq)
       about="programs with RocketMQ's clients, on RocketMQ and on Holdfast"
       need_namespaces
@@ -75,8 +74,7 @@ describe() {
     keycloak)
       about="logins with the tokens of a real Keycloak"
       need_namespaces
-      need "the packages iproute2 and unzip" which ip unzip
-      need "the PYTHON that chaos-tests/compat/keycloak/run.sh describes" "${PYTHON:-python3}" -c 'import confluent_kafka, fastavro' ;;
+      need "the packages iproute2 and unzip" which ip unzip ;;
     fuzz) about="Jazzer on the parsers" ;;
     docker)
       about="the image, with the test library"
@@ -99,7 +97,7 @@ describe() {
       about="the commands of docs/guide/three-machines.md"
       need_machines
       need "the package maven" command -v mvn
-      need "the package python3-venv" /usr/bin/python3 -c 'import ensurepip' ;;
+      need "Python 3.15" python3.15 -c 'import ensurepip' ;;
     life) about="the chaos scenario life for an hour" ;;
     copies) about="CopiesIT with 200 new seeds" ;;
     search) about="the search for faults, for three hours" ;;

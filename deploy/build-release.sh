@@ -1,6 +1,6 @@
 #!/bin/sh
 # Builds all files of a release into target/release: the archives, the Debian packages, the chart, the notices of the libraries,
-# a Maven repository with the Java client, the clients for Python, Node.js and Go, and their checksums. Needs a JDK 17+ and shasum.
+# a Maven repository with the Java client, the clients for Python, Node.js and Go, and their checksums. Needs a JDK 25 and shasum.
 # Each client/*/pack.sh needs the tools of its language. If one fails, this script makes all other files, and exits with 1.
 set -eu
 cd "$(dirname "$0")/.."

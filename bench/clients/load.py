@@ -72,11 +72,8 @@ def with_kafka() -> None:
         with closing(consumer):
             consume(record.value for record in consumer)
         return
-    # Older versions have no idempotence. They keep the order only with one request in flight.
-    has_idempotence = "enable_idempotence" in KafkaProducer.DEFAULT_CONFIG
-    order = {"enable_idempotence": True} if has_idempotence else {"max_in_flight_requests_per_connection": 1}
     producer = KafkaProducer(
-        bootstrap_servers=servers, acks="all", retries=1000, batch_size=256 << 10, linger_ms=5, **order
+        bootstrap_servers=servers, acks="all", retries=1000, batch_size=256 << 10, linger_ms=5, enable_idempotence=True
     )
     with closing(producer):
         produce(lambda key: producer.send(TOPIC, VALUE, key), producer.flush)

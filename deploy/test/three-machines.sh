@@ -1,6 +1,5 @@
 #!/bin/sh
 # Runs the commands of docs/guide/three-machines.md with a copy of target/release, and checks what they print.
-# With PIP_NO_INDEX=1 and GOPROXY=off, Python and Go use Debian's libraries, which .ci/install installs.
 set -eu
 # shellcheck source=sandbox.sh
 . "$(dirname "$0")/sandbox.sh"
@@ -22,13 +21,12 @@ done
   echo 'as_shop holdfast topic delete orders 2>&1 || echo "shop is no administrator"'
 } > page.sh
 
-mkdir workstation bin
+mkdir workstation
 cp -R "$root/target/release" workstation
-ln -s /usr/bin/python3 bin
 cd workstation
 use_maven_without_holdfast
 unset HOLDFAST_ADDRESS HOLDFAST_CONTEXT HOLDFAST_CERTIFICATES HOLDFAST_USER HOLDFAST_API_KEY
-export PATH="$work/bin:$PATH" XDG_CONFIG_HOME="$work/config" SSH_CONFIG="$work/ssh-config" HOST_NETWORK=/proc/$$/ns/net
+export XDG_CONFIG_HOME="$work/config" SSH_CONFIG="$work/ssh-config" HOST_NETWORK=/proc/$$/ns/net
 { isolated timeout --foreground 1h bash -e -o pipefail ../page.sh < /dev/null 2>&1 && echo "the page has ended"; } | tee ../page.log
 
 printed 1 '^the page has ended$'

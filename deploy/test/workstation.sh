@@ -9,14 +9,4 @@ online() { nsenter --net="$HOST_NETWORK" "$@"; }
 pip() { online pip "$@"; }
 npm() { online npm "$@"; }
 mvn() { online mvn "$@"; }
-
-go() {
-  case ${GOPROXY:-}:$* in
-    "off:mod tidy") echo "GOPROXY is off: Debian's libraries replace those of go.mod" ;;
-    off:build*)
-      mkdir -p ../gopath/src/holdfast.invalid
-      cp -R ../holdfast-go ../gopath/src/holdfast.invalid/client
-      env GO111MODULE=off CGO_ENABLED=0 GOPATH="${PWD%/*}/gopath:/usr/share/gocode" go "$@" ;;
-    *) online go "$@" ;;
-  esac
-}
+go() { online go "$@"; }

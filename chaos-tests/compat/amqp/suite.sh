@@ -6,7 +6,7 @@
 #   chaos-tests/compat/amqp/suite.sh SOURCE TestIntegrationGetOk
 #   AMQP_URL=amqp://127.0.0.1:5672 chaos-tests/compat/amqp/suite.sh SOURCE    # on a server that runs, such as RabbitMQ
 #
-# Needs Debian's packages golang-go and golang-uber-goleak-dev. The logs of the tests are in the folder holdfast-tests of the source.
+# Needs Go. The logs of the tests are in the folder holdfast-tests of the source.
 set -eu
 unset CDPATH # with it, cd prints its folder
 here=$(cd "$(dirname "$0")" && pwd)
@@ -18,10 +18,8 @@ shift
 work=$source/holdfast-tests
 
 rm -rf "$work"
-package=$work/src/github.com/rabbitmq/amqp091-go
-mkdir -p "$package"
-cp "$source"/*.go "$package"
-(cd "$package" && GO111MODULE=off GOPATH=$work:/usr/share/gocode go test -c -vet=off -tags integration -o "$work/tests")
+mkdir "$work"
+go test -C "$source" -c -vet=off -tags integration -o "$work/tests"
 
 if [ -z "${AMQP_URL:-}" ]; then
   trap '"$root/holdfast" down --dir "$work/cluster" > /dev/null || true' EXIT

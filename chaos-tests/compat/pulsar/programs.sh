@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs programs with Pulsar's clients on three local nodes, or on Pulsar. Fails unless they print what the folder expected has.
 #
-#   micromamba create -p "$HOME/pulsar" -c conda-forge --file chaos-tests/compat/pulsar/conda.txt
+#   python3.14 -m venv "$HOME/pulsar" && "$HOME/pulsar/bin/pip" install -r chaos-tests/compat/pulsar/requirements.txt
 #   export PULSAR_PYTHON=$HOME/pulsar/bin/python
 #   chaos-tests/compat/pulsar/programs.sh                  # java, spring and python
 #   chaos-tests/compat/pulsar/programs.sh spring

@@ -2,11 +2,12 @@
 # Sends records in Avro, Protobuf and JSON Schema through Kafka's protocol, with Confluent's serializers for Python and Node.js.
 # Each reads its own records and those of the other.
 #
-#   micromamba create -p "$HOME/serializers" -c conda-forge --file chaos-tests/compat/schemas/serializers/conda.txt
+#   python3 -m venv "$HOME/serializers"
+#   "$HOME/serializers/bin/pip" install -r chaos-tests/compat/schemas/serializers/requirements.txt
 #   PYTHON=$HOME/serializers/bin/python chaos-tests/compat/schemas/serializers.sh
 #
-# Needs npm, and Debian's packages protobuf-compiler and libprotobuf-dev. The clients contain SDKs of cloud providers, so they run in a
-# network namespace that has only loopback. That needs root. The variable HOLDFAST names another launcher.
+# Needs npm. The clients contain SDKs of cloud providers, so they run in a network namespace that has only loopback. That needs root.
+# The variable HOLDFAST names another launcher.
 set -eu
 unset CDPATH # with it, cd prints its folder
 here=$(cd "$(dirname "$0")" && pwd)
@@ -24,7 +25,7 @@ ip link set lo up
 work=$(mktemp -d)
 trap '"$holdfast" down --dir "$work/cluster" > /dev/null && rm -rf "$work"' EXIT
 trap 'exit 1' INT TERM
-protoc --python_out="$work" --include_imports --descriptor_set_out="$work/shop.pb" shop/*.proto
+"$python" -m grpc_tools.protoc -I . --python_out="$work" --include_imports --descriptor_set_out="$work/shop.pb" shop/*.proto
 "$holdfast" up --dir "$work/cluster"
 
 export PYTHONPATH="$work" AWS_ACCESS_KEY_ID=unused AWS_SECRET_ACCESS_KEY=unused AWS_EC2_METADATA_DISABLED=true

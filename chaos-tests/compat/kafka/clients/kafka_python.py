@@ -7,7 +7,7 @@ import sys
 import time
 
 from kafka import KafkaAdminClient, KafkaConsumer, KafkaProducer, TopicPartition
-from kafka.admin import ConfigResource, ConfigResourceType, NewPartitions, NewTopic
+from kafka.admin import ConfigResource, ConfigResourceType
 from kafka.errors import TopicAlreadyExistsError
 
 TOPIC = "from-python"
@@ -16,22 +16,21 @@ ADDRESS = sys.argv[1]
 
 
 def administrate(admin):
-    admin.create_topics([NewTopic(TOPIC, num_partitions=2, replication_factor=1)])
+    admin.create_topics({TOPIC: {"num_partitions": 2, "replication_factor": 1}})
     try:
-        admin.create_topics([NewTopic(TOPIC, num_partitions=2, replication_factor=1)])
+        admin.create_topics({TOPIC: {"num_partitions": 2, "replication_factor": 1}})
         raise AssertionError("the topic exists")
     except TopicAlreadyExistsError:
         pass
-    admin.create_partitions({TOPIC: NewPartitions(3)})
+    admin.create_partitions({TOPIC: 3})
     assert TOPIC in admin.list_topics()
     [described] = admin.describe_topics([TOPIC])
     assert len(described["partitions"]) == 3, described
     cluster = admin.describe_cluster()
-    assert cluster["controller_id"] in [broker["node_id"] for broker in cluster["brokers"]], cluster
+    assert cluster["controller_id"] in [broker["broker_id"] for broker in cluster["brokers"]], cluster
     admin.alter_configs([ConfigResource(ConfigResourceType.TOPIC, TOPIC, {"retention.ms": "86400000"})])
-    [response] = admin.describe_configs([ConfigResource(ConfigResourceType.TOPIC, TOPIC)])
-    settings = {entry[0]: entry[1] for entry in response.resources[0][4]}
-    assert settings["retention.ms"] == "86400000", settings
+    settings = admin.describe_configs([ConfigResource(ConfigResourceType.TOPIC, TOPIC)])["topic"][TOPIC]
+    assert settings["retention.ms"]["value"] == "86400000", settings
 
 
 def produce():
@@ -68,10 +67,10 @@ def consume(expected):
 
 
 def administrate_group(admin):
-    assert GROUP in [name for name, _ in admin.list_consumer_groups()]
-    [described] = admin.describe_consumer_groups([GROUP])
-    assert described.state == "Empty", described
-    admin.delete_consumer_groups([GROUP])
+    assert GROUP in [group["group_id"] for group in admin.list_groups()]
+    described = admin.describe_groups([GROUP])[GROUP]
+    assert described["group_state"] == "Empty", described
+    admin.delete_groups([GROUP])
     admin.delete_topics([TOPIC])
     while TOPIC in admin.list_topics():  # another node can learn of it a moment later
         time.sleep(0.1)

@@ -13,11 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Celery, pika and amqplib with their default settings. Each program in {@code compat/amqp/clients} runs on RabbitMQ first, which shows
- * that it expects the right things, and then on two of three nodes. {@code -Dholdfast.python=} names another Python, with other versions.
+ * that it expects the right things, and then on two of three nodes.
  */
 class AmqpScriptsIT {
     private static final Path PROGRAMS = Path.of("compat/amqp/clients").toAbsolutePath();
-    private static final String PYTHON = System.getProperty("holdfast.python", "/usr/bin/python3");
 
     @TempDir
     Path folder;
@@ -40,13 +39,11 @@ class AmqpScriptsIT {
         runOnServers(List.of("node", PROGRAMS.resolve("amqplib.mjs").toString()));
     }
 
-    private List<String> python(String library) throws Exception {
-        String need = "apt-get install python3-" + library;
-        try (StartedProgram check =
-                StartedProgram.start(new ProcessBuilder(PYTHON, "-c", "import " + library), folder, need)) {
-            assumeTrue(check.process().waitFor() == 0, "needs " + need);
-        }
-        return List.of(PYTHON, "-B", PROGRAMS.resolve(library + "_client.py").toString());
+    private static List<String> python(String library) {
+        return List.of(
+                Installed.python(),
+                "-B",
+                PROGRAMS.resolve(library + "_client.py").toString());
     }
 
     private void runOnServers(List<String> program) throws Exception {

@@ -80,25 +80,10 @@ class ExamplesIT {
         return Path.of("../examples", name).toAbsolutePath().normalize().toString();
     }
 
-    /** A Python that has what it takes, with stubs made for it. */
+    /** The interpreter, with stubs made for it. */
     private String python() {
-        String python = List.of("/usr/bin/python3", "python3").stream()
-                .filter(p -> run(List.of(p, "-c", "import grpc, google.protobuf"), null).code == 0)
-                .findFirst()
-                .orElse("");
-        boolean generators = run(
-                                List.of(
-                                        "sh",
-                                        "-c",
-                                        "command -v protoc && command -v grpc_python_plugin"
-                                                + " && ls /usr/include/google/protobuf/duration.proto"),
-                                null)
-                        .code
-                == 0;
-        assumeTrue(
-                !python.isEmpty() && generators,
-                "needs Python with gRPC, and protoc: apt-get install python3-grpcio python3-protobuf protobuf-compiler-grpc libprotobuf-dev");
-        Output made = run(List.of(example("python/make-stubs.sh"), stubs.toString()), null);
+        String python = Installed.python();
+        Output made = run(List.of("env", "PYTHON=" + python, example("python/make-stubs.sh"), stubs.toString()), null);
         assertThat(made.code).as(made.text).isZero();
         return python;
     }

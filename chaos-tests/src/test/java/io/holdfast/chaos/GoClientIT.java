@@ -1,7 +1,6 @@
 package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,45 +9,71 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Runs the tests, examples and guide of the Go module on a secured node. */
 class GoClientIT extends PackageTests {
+    @BeforeAll
+    static void assumeGo() {
+        Installed.assumeGo();
+    }
+
     @Test
     void shouldPassTheTestsOfGo() throws Exception {
         exportVariables();
 
-        assertThat(go("test -v -vet=off -count=1 -parallel=8 holdfast.invalid/client"))
-                .contains("--- PASS");
+        assertThat(go("client/go", "test -v -vet=off -count=1 -parallel=8 .")).contains("--- PASS");
     }
 
     @Test
     void shouldPassTheTestsOfTheOptionalPackages() throws Exception {
         shell.run("export HOLDFAST_BIN=" + folder.resolve("holdfast"));
 
-        assertThat(go("test -v -vet=off -count=1 holdfast.invalid/client/holdfasttest"))
-                .contains("--- PASS: TestWithANode");
+        assertThat(go("client/go", "test -v -vet=off -count=1 ./holdfasttest")).contains("--- PASS: TestWithANode");
     }
 
     @Test
     void shouldRunTheGuideAndThreeReadersFromThePackedModule() throws Exception {
-        assumeGo();
         exportVariables();
         shell.run(quoted("client/go/pack.sh") + " .");
-        shell.run("tar -xzf holdfast-go-*.tar.gz && mkdir -p src/holdfast.invalid src/guide");
-        shell.run(
-                "mv holdfast-go src/holdfast.invalid/client && cp -r " + quoted("examples/go/three_readers") + " src");
-        Files.writeString(folder.resolve("src/guide/main.go"), guideAsProgram());
+        shell.run("tar -xzf holdfast-go-*.tar.gz && mkdir -p app/guide");
+        Files.writeString(folder.resolve("app/guide/main.go"), guideAsProgram());
 
-        shell.run(
-                "GO111MODULE=off CGO_ENABLED=0 GOPATH=$PWD:/usr/share/gocode "
-                        + "go build -ldflags=-w -o . guide three_readers holdfast.invalid/client/holdfastjson holdfast.invalid/client/holdfastproto");
+        buildApplication("../holdfast-go", "three_readers");
 
         assertThat(shell.run("./three_readers").lines())
                 .containsExactlyElementsOf(Stream.of("log", "queue", "subscriber")
                         .flatMap(reader -> IntStream.rangeClosed(1, 5).mapToObj(number -> reader + ": " + number))
                         .toList());
         assertThat(shell.run("./guide").lines()).containsExactlyElementsOf(findInGuide("// prints (.*)"));
+    }
+
+    @Test
+    void shouldRunAnExampleWithTheModuleFromGit() throws Exception {
+        exportVariables();
+        Path clone = freshClone(shell, folder, "client/go");
+        shell.run("export GIT_CONFIG_GLOBAL=" + folder.resolve("gitconfig"));
+        shell.run("git config --global url.file://" + clone + ".insteadOf https://holdfast.invalid/holdfast");
+        shell.run("export GOPRIVATE=holdfast.invalid");
+
+        buildApplication("holdfast.invalid/holdfast.git/client/go@$(git -C ../clone rev-parse HEAD)", "topics");
+
+        assertThat(shell.run("./topics")).isEqualTo("scratch has 2 partitions\n");
+    }
+
+    /** Adds an example to the folder app, makes that a module as the guide says, and builds its programs. */
+    private void buildApplication(String replacement, String example) throws Exception {
+        shell.run("""
+                set -e
+                mkdir -p app
+                cp -R %s app
+                cd app
+                go mod init app
+                go mod edit -require holdfast.invalid/client@v0.0.0 -replace holdfast.invalid/client=%s
+                go mod tidy
+                go build -ldflags=-w -o .. ./...
+                """.formatted(quoted("examples/go/" + example), replacement));
     }
 
     /** The first block of code creates the client. The last one is a test, which is only compiled. */
@@ -62,7 +87,9 @@ class GoClientIT extends PackageTests {
                 import ("context"; "fmt"; "testing"; "time")
                 import (holdfast "holdfast.invalid/client"; pb "holdfast.invalid/client/holdfastv1")
                 import "holdfast.invalid/client/holdfastavro"
+                import _ "holdfast.invalid/client/holdfastjson"
                 import "holdfast.invalid/client/holdfastotel"
+                import _ "holdfast.invalid/client/holdfastproto"
                 import "holdfast.invalid/client/holdfasttest"
                 func check(err error) { if err != nil { panic(err) } }
                 func part(run func(context.Context, func())) {
@@ -82,9 +109,9 @@ class GoClientIT extends PackageTests {
     }
 
     @Test
-    void shouldRunTheExamplesOfGo() throws Exception {
+    void shouldRunTheExamplesWithTheModuleFromItsFolder() throws Exception {
         exportVariables();
-        go("build -ldflags=-w -o '" + folder + "' ./examples/go/...");
+        go("examples/go", "build -ldflags=-w -o '" + folder + "' ./...");
 
         assertThat(shell.run("./orders").lines()).hasSize(10).allMatch(line -> line.matches(ORDER));
         assertThat(shell.run("./reader")).contains("order 0", "order 9");
@@ -98,15 +125,7 @@ class GoClientIT extends PackageTests {
         assertThat(worker.process().waitFor()).as(worker.printed()).isZero();
     }
 
-    private String go(String arguments) throws Exception {
-        assumeGo();
-        return shell.run("cd " + quoted("") + " && client/go/debian-go.sh " + arguments);
-    }
-
-    private static void assumeGo() {
-        assumeTrue(
-                Files.exists(ROOT.resolve("client/go/holdfastv1"))
-                        && Files.exists(Path.of("/usr/share/gocode/src/google.golang.org/grpc")),
-                "needs the stubs and Debian's libraries: see docs/guide/go.md");
+    private String go(String module, String arguments) throws Exception {
+        return shell.run("go -C " + quoted(module) + " " + arguments);
     }
 }

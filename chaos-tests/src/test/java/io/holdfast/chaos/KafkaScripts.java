@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * Runs the scripts in {@code compat/kafka/clients}. A test is skipped if its clients are not installed.
@@ -28,14 +26,8 @@ record KafkaScripts(RunningCluster cluster, Path folder) {
         runScript("node", script);
     }
 
-    void runPython(String script, String modules) throws IOException, InterruptedException {
-        for (String python : List.of("python3", "/usr/bin/python3")) {
-            if (run(python, "-c", "import " + modules).code == 0) {
-                runScript(python, script);
-                return;
-            }
-        }
-        Assumptions.abort("needs python3 with its clients: apt-get install python3-kafka python3-confluent-kafka");
+    void runPython(String script) throws IOException, InterruptedException {
+        runScript(Installed.python(), script);
     }
 
     private void runScript(String program, String script) throws IOException, InterruptedException {

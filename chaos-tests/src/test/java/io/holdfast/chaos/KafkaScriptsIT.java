@@ -30,6 +30,6 @@ class KafkaScriptsIT extends KafkaCluster {
 
     @Test
     void shouldServePython() throws Exception {
-        new KafkaScripts(cluster, folder).runPython("kafka_python.py", "kafka");
+        new KafkaScripts(cluster, folder).runPython("kafka_python.py");
     }
 }

@@ -16,9 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class NatsScriptsIT {
     private static final Path PROGRAMS = Path.of("compat/nats/clients").toAbsolutePath();
-    /** The second folder is where .ci/install unpacks the library. */
-    private static final List<String> GO_PATH =
-            List.of("/usr/share/gocode", "/opt/holdfast-ci/nats-go/usr/share/gocode");
 
     @TempDir
     Path folder;
@@ -32,25 +29,7 @@ class NatsScriptsIT {
 
     @Test
     void shouldServeGo() throws Exception {
-        String need = "apt-get install golang-go golang-github-nats-io-go-nats-dev";
-        assumeTrue(
-                GO_PATH.stream().anyMatch(path -> Files.exists(Path.of(path, "src/github.com/nats-io/nats.go"))),
-                "needs " + need);
-        String program = folder.resolve("client").toString();
-        ProcessBuilder build = new ProcessBuilder(
-                "go",
-                "build",
-                "-o",
-                program,
-                PROGRAMS.resolve("go/main.go").toString(),
-                PROGRAMS.resolve("go/jetstream.go").toString());
-        build.environment().put("GO111MODULE", "off");
-        build.environment().put("GOPATH", String.join(":", GO_PATH));
-        try (StartedProgram compiler = StartedProgram.start(build, folder, need)) {
-            compiler.awaitSuccess();
-        }
-
-        runOnBoth(List.of(program));
+        runOnBoth(List.of(Installed.goProgram(PROGRAMS.resolve("go"), folder)));
     }
 
     private void runOnBoth(List<String> program) throws Exception {

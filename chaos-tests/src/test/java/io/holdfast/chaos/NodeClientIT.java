@@ -1,17 +1,22 @@
 package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Runs the tests, examples and guide of the Node.js package on a secured node. */
 class NodeClientIT extends PackageTests {
+    @BeforeAll
+    static void assumeNode() {
+        Installed.assumeNode();
+    }
+
     @Test
     void shouldPassTheTestsOfNode() throws Exception {
-        assumeNode();
         exportVariables();
         shell.run("export HOLDFAST_BIN=" + folder.resolve("holdfast"));
 
@@ -23,13 +28,12 @@ class NodeClientIT extends PackageTests {
 
     @Test
     void shouldRunTheGuideAndExampleOfNodeFromThePackedFiles() throws Exception {
-        assumeNode();
-        // Other tests use the built files, so this one must not build them again.
-        shell.run("npm pack --ignore-scripts --offline " + quoted("client/node"));
-        shell.run("tar -xzf holdfast-client-"
-                + find("<version>([\\d.]+)", "pom.xml").get(0) + ".tgz");
-        shell.run("ln -s " + quoted("client/node/node_modules") + " package");
-        shell.run("mkdir node_modules && mv package node_modules/holdfast-client");
+        shell.run(quoted("client/node/pack.sh") + " .");
+        List<String> optional = find("\"((?:avsc|@opentelemetry/api)\": \"[\\d.]+)", "client/node/package.json");
+        install("./holdfast-client-%s.tgz %s"
+                .formatted(
+                        find("<version>([\\d.]+)", "pom.xml").getFirst(),
+                        String.join(" ", optional).replace("\": \"", "@")));
         shell.run("holdfast context add test --address %s --certificates %s"
                 .formatted(cluster.address(1), cluster.certificates().resolve("admin")));
 
@@ -44,12 +48,35 @@ class NodeClientIT extends PackageTests {
         }
     }
 
+    @Test
+    void shouldRunAnExampleWithThePackageFromItsFolder() throws Exception {
+        exportVariables();
+        Path clone = freshClone(shell, folder, "client/node");
+
+        install("--install-links " + clone.resolve("client/node"));
+
+        assertThat(runExample("orders.mjs")).hasSize(10).allMatch(line -> line.matches(ORDER));
+    }
+
+    @Test
+    void shouldRunAnExampleWithThePackageFromGit() throws Exception {
+        exportVariables();
+        Path clone = freshClone(shell, folder, "package.json client/node");
+
+        install("git+file://" + clone);
+
+        assertThat(runExample("orders.mjs")).hasSize(10).allMatch(line -> line.matches(ORDER));
+    }
+
+    private void install(String arguments) throws Exception {
+        Files.writeString(folder.resolve("package.json"), "{}");
+
+        assertThat(shell.run("npm install --prefer-offline --no-audit --no-fund " + arguments))
+                .doesNotContainPattern("warn.*holdfast-client");
+    }
+
     private List<String> runExample(String name) throws Exception {
         Files.copy(ROOT.resolve("examples/node").resolve(name), folder.resolve(name));
         return shell.run("node " + name).lines().toList();
-    }
-
-    private static void assumeNode() {
-        assumeTrue(Files.exists(ROOT.resolve("client/node/dist")), "needs npm ci --prefix client/node");
     }
 }

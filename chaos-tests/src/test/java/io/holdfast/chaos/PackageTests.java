@@ -45,6 +45,26 @@ abstract class PackageTests extends HealthyCluster {
                 + client.security().createApiKey("billing", "for a test", null).secret());
     }
 
+    /**
+     * Commits the files of the checkout that git does not ignore to the branch main of a new repository. It has only these paths.
+     *
+     * @return its folder
+     */
+    static Path freshClone(DocumentedShell shell, Path folder, String paths) throws Exception {
+        Path clone = folder.resolve("clone");
+        // With a fixed date, the same files give the same commit, so the caches of the package managers do not grow.
+        shell.run("""
+                set -e
+                git init --quiet --initial-branch main '%1$s'
+                (cd %2$s && git ls-files -z --cached --others --exclude-standard %3$s | xargs -0 tar -c) | tar -x -C '%1$s'
+                cd '%1$s'
+                git add --all
+                export GIT_AUTHOR_DATE=2026-01-01T00:00:00Z GIT_COMMITTER_DATE=2026-01-01T00:00:00Z
+                git -c user.name=test -c user.email=test@holdfast.invalid -c commit.gpgSign=false commit --quiet --message test
+                """.formatted(clone, quoted(""), paths));
+        return clone;
+    }
+
     static List<String> find(String pattern, String file) throws IOException {
         return Pattern.compile(pattern)
                 .matcher(Files.readString(ROOT.resolve(file)))

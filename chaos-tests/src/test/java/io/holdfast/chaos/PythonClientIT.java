@@ -1,9 +1,9 @@
 package io.holdfast.chaos;
 
 import static io.holdfast.chaos.PackageTests.find;
+import static io.holdfast.chaos.PackageTests.freshClone;
 import static io.holdfast.chaos.PackageTests.quoted;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.client.Permission;
 import io.holdfast.testing.HoldfastExtension;
@@ -18,15 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Installs the wheel of the Python package. Runs its tests and examples on a secured node, and its guide on a plain one. */
 class PythonClientIT extends HealthyCluster {
-    /** Debian's Python has the oldest versions of grpcio and protobuf that the package supports. */
-    private static final String OLDEST = "/usr/bin/python3";
-
-    private static final String NEWEST = "/opt/holdfast-ci/python/bin/python";
     private static final String PASSWORD = "correct:horse:battery";
 
     @RegisterExtension
@@ -35,6 +30,8 @@ class PythonClientIT extends HealthyCluster {
     @TempDir
     static Path installed;
 
+    private static String python;
+
     @TempDir
     Path folder;
 
@@ -42,6 +39,7 @@ class PythonClientIT extends HealthyCluster {
 
     @BeforeAll
     static void start() throws Exception {
+        python = Installed.python();
         shareSecured(1, List.of());
         client.topics().create("invoices", 1, 1);
         client.topics().create("salaries", 1, 1);
@@ -50,15 +48,8 @@ class PythonClientIT extends HealthyCluster {
                 .grant(List.of(new Permission(
                         "billing", Permission.Action.DESCRIBE, Permission.ResourceType.TOPIC, "invoices")));
         try (DocumentedShell installer = new DocumentedShell(installed)) {
-            assumeTrue(
-                    installer
-                                    .start(OLDEST + " -c 'import grpc, google.protobuf, pip'")
-                                    .process()
-                                    .waitFor()
-                            == 0,
-                    "needs Python: apt-get install python3-grpcio python3-protobuf python3-pip");
-            installer.run(quoted("client/python/pack.sh") + " .");
-            installer.run(OLDEST + " -m pip install --no-index --no-deps --target site *.whl");
+            installer.run("PATH=" + Path.of(python).getParent() + ":$PATH " + quoted("client/python/pack.sh") + " .");
+            installer.run(python + " -m pip install --no-index --no-deps --target site *.whl");
         }
     }
 
@@ -74,9 +65,25 @@ class PythonClientIT extends HealthyCluster {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {OLDEST, NEWEST})
-    void shouldPassItsTests(String python) throws Exception {
-        assumeTrue(Files.exists(Path.of(python)), "needs " + python + ": run .ci/install");
+    @ValueSource(
+            strings = {"$WHEELS/*.whl", "./clone/client/python", "git+file://$PWD/clone#subdirectory=client/python"})
+    void shouldRunAnExampleInANewEnvironment(String source) throws Exception {
+        freshClone(shell, folder, "client/python");
+        shell.run("export WHEELS=" + installed);
+        shell.run("export HOLDFAST_ADDRESS=" + PLAIN.address());
+        shell.run(python + " -m venv --without-pip venv");
+
+        shell.run("unset PYTHONPATH; %s -m pip --python venv install --no-compile --constraint %s %s"
+                .formatted(python, quoted(".ci/requirements.txt"), source));
+
+        assertThat(shell.run("venv/bin/python -I " + quoted("examples/python/orders.py"))
+                        .lines())
+                .filteredOn(line -> line.matches(PackageTests.ORDER))
+                .hasSize(10);
+    }
+
+    @Test
+    void shouldPassItsTests() throws Exception {
         shell.run("export HOLDFAST_ADDRESS=" + cluster.address(1));
         shell.run("export HOLDFAST_CERTIFICATES=" + cluster.certificates().resolve("admin"));
         shell.run("export BILLING_PASSWORD=" + PASSWORD);
@@ -90,10 +97,8 @@ class PythonClientIT extends HealthyCluster {
 
     /** These tests use the fixtures of the package, which start a node of their own. */
     @ParameterizedTest
-    @CsvSource({OLDEST + ", web", NEWEST + ", libraries"})
-    void shouldWorkWithOtherPackages(String python, String tests) throws Exception {
-        assumeTrue(shell.start(python + " -c 'import pytest'").process().waitFor() == 0, "needs .ci/install");
-
+    @ValueSource(strings = {"web", "libraries"})
+    void shouldWorkWithOtherPackages(String tests) throws Exception {
         assertThat(shell.run(python + " -B -m pytest -p no:cacheprovider " + quoted("client/python/tests/" + tests)))
                 .containsPattern("= \\d+ passed");
     }
@@ -103,15 +108,15 @@ class PythonClientIT extends HealthyCluster {
         shell.run("holdfast context add test --address %s --certificates %s"
                 .formatted(cluster.address(1), cluster.certificates().resolve("admin")));
 
-        assertThat(shell.run(OLDEST + " " + quoted("examples/python/orders_asyncio.py"))
+        assertThat(shell.run(python + " " + quoted("examples/python/orders_asyncio.py"))
                         .lines())
                 .filteredOn(line -> line.matches("order \\d"))
                 .hasSize(10)
                 .doesNotHaveDuplicates();
-        assertThat(shell.run(OLDEST + " " + quoted("examples/python/orders.py")).lines())
+        assertThat(shell.run(python + " " + quoted("examples/python/orders.py")).lines())
                 .filteredOn(line -> line.matches("customer-\\d order \\d"))
                 .hasSize(10);
-        assertThat(shell.run(OLDEST + " " + quoted("examples/python/three_readers.py"))
+        assertThat(shell.run(python + " " + quoted("examples/python/three_readers.py"))
                         .lines())
                 .filteredOn(line -> line.matches("(log|queue|subscriber): b'[1-5]'"))
                 .hasSize(15)
@@ -120,25 +125,22 @@ class PythonClientIT extends HealthyCluster {
 
     @Test
     void shouldRunTheGuideBesideGeneratedStubs() throws Exception {
-        assumeTrue(
-                shell.start("command -v grpc_python_plugin").process().waitFor() == 0,
-                "needs protoc: apt-get install protobuf-compiler-grpc libprotobuf-dev");
+        shell.run("export PYTHON=" + python);
         shell.run(quoted("examples/python/make-stubs.sh") + " app");
         shell.run("export HOLDFAST_ADDRESS=" + PLAIN.address());
 
-        assertRuns("docs/guide/python.md", OLDEST, "import holdfast.v1.record_pb2\n");
+        assertRuns("docs/guide/python.md", "import holdfast.v1.record_pb2\n");
     }
 
     @Test
     void shouldRunTheAdvancedGuide() throws Exception {
-        assumeTrue(Files.exists(Path.of(NEWEST)), "needs " + NEWEST + ": run .ci/install");
         Files.createDirectory(folder.resolve("app"));
         shell.run("export HOLDFAST_ADDRESS=" + PLAIN.address());
 
-        assertRuns("docs/guide/python-advanced.md", NEWEST, "");
+        assertRuns("docs/guide/python-advanced.md", "");
     }
 
-    private void assertRuns(String page, String python, String head) throws Exception {
+    private void assertRuns(String page, String head) throws Exception {
         String program = String.join("\n", find("(?s)```python\n(.*?)```", page));
         Files.writeString(folder.resolve("app/guide.py"), head + program);
 

@@ -1,7 +1,6 @@
 package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.client.Permission;
 import java.io.IOException;
@@ -16,8 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the programs of docs/operate/security.md. They log in with an API key, and list the topics that their user may see. */
 class SecuredProgramsIT extends HealthyCluster {
-    private static final String PYTHON = "/usr/bin/python3";
-
     @TempDir
     Path folder;
 
@@ -71,16 +68,15 @@ class SecuredProgramsIT extends HealthyCluster {
 
     @Test
     void shouldConnectFromPython() throws Exception {
-        assumeTrue(
-                shell.start(PYTHON + " -c 'import grpc'").process().waitFor() == 0,
-                "needs Python with grpcio: apt-get install python3-grpcio");
         Files.writeString(folder.resolve("program.py"), """
             import grpc, os
             %s
             print(channel.unary_unary("/holdfast.v1.TopicService/ListTopics")(b"", timeout=120))
             """.formatted(program("python")));
 
-        assertThat(shell.run(PYTHON + " program.py")).contains("orders").doesNotContain("salaries");
+        assertThat(shell.run(Installed.python() + " program.py"))
+                .contains("orders")
+                .doesNotContain("salaries");
     }
 
     private static String program(String language) throws IOException {

@@ -334,7 +334,7 @@ class TokenLoginsIT extends HealthyCluster {
 
     @Test
     void shouldLogInThePackagesAndPubSub() throws Exception {
-        Packages.assumePrograms(folder);
+        Packages.assumePrograms();
         Packages packages = Packages.ofCheckout(folder);
         packages.buildGoDriver();
         provider.addClient("packages", LONG, List.of(WRITERS));
@@ -405,20 +405,17 @@ class TokenLoginsIT extends HealthyCluster {
         client.topics().create("kafka", 3, 3);
         provider.addClient("kafka", SHORT, List.of(WRITERS));
         Duration login = SHORT.plusSeconds(2);
-        String python = System.getProperty("holdfast.confluent-python", "");
+        String python = Installed.python();
         try (KafkaTokenLoad load = new KafkaTokenLoad(cluster, provider, "kafka");
                 DocumentedShell shell = new DocumentedShell(folder)) {
-            DocumentedShell.Job librdkafka = null;
-            if (!python.isEmpty()) {
-                client.topics().create("librdkafka", 3, 3);
-                librdkafka = shell.start(String.join(
-                        " ",
-                        python,
-                        PackageTests.quoted("chaos-tests/compat/keycloak/librdkafka.py"),
-                        cluster.kafkaAddresses(),
-                        provider.tokenUrl(),
-                        Long.toString(login.multipliedBy(EXPIRIES).toSeconds())));
-            }
+            client.topics().create("librdkafka", 3, 3);
+            DocumentedShell.Job librdkafka = shell.start(String.join(
+                    " ",
+                    python,
+                    PackageTests.quoted("chaos-tests/compat/keycloak/librdkafka.py"),
+                    cluster.kafkaAddresses(),
+                    provider.tokenUrl(),
+                    Long.toString(login.multipliedBy(EXPIRIES).toSeconds())));
             load.runFor(login.multipliedBy(EXPIRIES / 3));
             provider.rotateKey();
             load.runFor(login.multipliedBy(EXPIRIES / 3));
@@ -427,12 +424,8 @@ class TokenLoginsIT extends HealthyCluster {
             provider.rotateKey();
             load.runFor(login.multipliedBy(EXPIRIES - 2L * (EXPIRIES / 3)));
             load.assertComplete();
-            if (librdkafka != null) {
-                assertThat(librdkafka.process().waitFor())
-                        .as(librdkafka::printed)
-                        .isZero();
-                System.out.print(librdkafka.printed());
-            }
+            assertThat(librdkafka.process().waitFor()).as(librdkafka::printed).isZero();
+            System.out.print(librdkafka.printed());
         }
     }
 }

@@ -362,7 +362,7 @@ class TransactionKafkaIT extends KafkaCluster {
 
     @Test
     void shouldServeLibrdkafkaAndKafkaPython(@TempDir Path folder) throws Exception {
-        new KafkaScripts(cluster, folder).runPython("python_transactions.py", "kafka, confluent_kafka");
+        new KafkaScripts(cluster, folder).runPython("python_transactions.py");
     }
 
     @Tag("slow")

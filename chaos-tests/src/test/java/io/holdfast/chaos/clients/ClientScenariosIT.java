@@ -41,7 +41,7 @@ class ClientScenariosIT {
     }
 
     private void run(boolean isLong) throws Exception {
-        Packages.assumePrograms(folder);
+        Packages.assumePrograms();
         Packages.ofCheckout(folder).buildGoDriver();
         List<String> jvm = new ArrayList<>(NodeArchive.SHORT_RUN);
         jvm.addAll(NodeArchive.options());

@@ -35,7 +35,7 @@ class RackReadsIT {
 
     @BeforeEach
     void build() throws Exception {
-        Packages.assumePrograms(folder);
+        Packages.assumePrograms();
         Packages.ofCheckout(folder).buildGoDriver();
     }
 

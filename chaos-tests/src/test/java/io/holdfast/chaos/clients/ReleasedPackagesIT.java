@@ -21,7 +21,7 @@ class ReleasedPackagesIT {
 
     @Test
     void shouldServeTheReleasedPackages() throws Exception {
-        Packages.assumePrograms(folder);
+        Packages.assumePrograms();
         // Go's cache knows a package by its path, so this folder is the same in each run.
         Path root = Path.of("target", "packages-" + Release.latestCommit());
         Packages.run(folder, "../deploy/unpack-packages.sh", Release.latestCommit(), root.toString());
