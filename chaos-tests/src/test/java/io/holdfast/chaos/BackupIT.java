@@ -268,7 +268,7 @@ class BackupIT {
     }
 
     private static SeekTarget target(String topic, int partition, long offset) {
-        return new SeekTarget(topic, partition, Position.offset(offset));
+        return new SeekTarget(topic, partition, Position.offset(offset), "");
     }
 
     private static ProducerRecord record(String topic, int partition, String value) {

@@ -436,7 +436,7 @@ class BadInputIT {
 
     private static ByteBuffer batch(String value) {
         RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE);
-        builder.add(new LogRecord(1, null, value.getBytes(UTF_8)));
+        builder.add(new LogRecord(1, null, value.getBytes(UTF_8), List.of()));
         return builder.build();
     }
 

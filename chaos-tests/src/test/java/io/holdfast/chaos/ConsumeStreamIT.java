@@ -253,7 +253,7 @@ class ConsumeStreamIT extends HealthyCluster {
         member.acknowledge(member.await(5).size());
         RunningCluster.await("the commit", RunningCluster.PATIENCE, () -> member.committed == 5);
 
-        client.consumerGroups().seek("sought", List.of(new SeekTarget("sought", null, Position.earliest())));
+        client.consumerGroups().seek("sought", List.of(new SeekTarget("sought", null, Position.earliest(), "")));
 
         assertThat(member.await(10).subList(5, 10)).isEqualTo(numbered(0, 5));
     }

@@ -426,7 +426,7 @@ class ConsumerGroupsIT extends HealthyCluster {
         try (GroupConsumer consumer = client.newGroupConsumer(GroupConsumerSettings.of("seeking", "sought"))) {
             assertThat(take(consumer, 40)).hasSize(40);
             consumer.commit();
-            SeekTarget beginning = new SeekTarget("sought", null, Position.earliest());
+            SeekTarget beginning = new SeekTarget("sought", null, Position.earliest(), "");
             long end = partition("seeking", 0).end();
 
             assertThat(client.consumerGroups().planSeek("seeking", List.of(beginning)))

@@ -145,7 +145,7 @@ class GroupRefusalsIT extends HealthyCluster {
             assertRefused(
                     ErrorReason.OFFSET_OUT_OF_RANGE,
                     () -> client.consumerGroups()
-                            .seek("far", List.of(new SeekTarget("own", null, Position.offset(offset)))));
+                            .seek("far", List.of(new SeekTarget("own", null, Position.offset(offset), ""))));
         }
         assertRefused(
                 ErrorReason.OFFSET_OUT_OF_RANGE,

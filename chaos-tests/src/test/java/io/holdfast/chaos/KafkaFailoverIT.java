@@ -147,7 +147,7 @@ class KafkaFailoverIT extends KafkaCluster {
             member.commitSync();
             int coordinator = describe(admin, "sought").coordinator().id();
 
-            client.consumerGroups().seek("sought", List.of(new SeekTarget("sought", null, Position.offset(7))));
+            client.consumerGroups().seek("sought", List.of(new SeekTarget("sought", null, Position.offset(7), "")));
             cluster.kill(coordinator);
 
             assertThat(poll(member, 3)).isEqualTo(values(10).subList(7, 10));

@@ -136,7 +136,7 @@ class KafkaGroupsIT extends KafkaCluster {
             consumer.subscribe(List.of("sought"));
             poll(consumer, 10);
             consumer.commitSync();
-            client.consumerGroups().seek("seekers", List.of(new SeekTarget("sought", null, Position.offset(7))));
+            client.consumerGroups().seek("seekers", List.of(new SeekTarget("sought", null, Position.offset(7), "")));
             assertThat(poll(consumer, 3)).containsExactlyElementsOf(values(10).subList(7, 10));
         }
     }

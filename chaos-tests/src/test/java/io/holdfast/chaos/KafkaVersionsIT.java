@@ -43,7 +43,7 @@ class KafkaVersionsIT extends HealthyCluster {
         shareSecured(1, List.of(RunningCluster.KAFKA));
         client.topics().create(TOPIC, 1, 1);
         client.consumerGroups().create(GROUP, ConsumerGroupConfig.builder().build());
-        client.consumerGroups().seek(GROUP, List.of(new SeekTarget(TOPIC, 0, Position.earliest())));
+        client.consumerGroups().seek(GROUP, List.of(new SeekTarget(TOPIC, 0, Position.earliest(), "")));
         client.queueGroups().create(TOPIC, GROUP, QueueGroupConfig.builder().build());
         client.security().createUser("stranger", PASSWORD, List.of());
         client.security().createUser("root", PASSWORD, List.of("administrator"));

@@ -331,7 +331,7 @@ class MirrorIT {
     }
 
     private static void seek(MirrorSite site, String group, long offset) {
-        site.client().consumerGroups().seek(group, List.of(new SeekTarget("clicks", 0, Position.offset(offset))));
+        site.client().consumerGroups().seek(group, List.of(new SeekTarget("clicks", 0, Position.offset(offset), "")));
     }
 
     private static List<Long> offsets(String group) {
@@ -663,7 +663,7 @@ class MirrorIT {
         ConsumerGroupConfig config = ConsumerGroupConfig.builder().build();
         first.client().topics().create("regrouped", 2, 1);
         List<SeekTarget> both = List.of(
-                new SeekTarget("regrouped", 0, Position.offset(0)), new SeekTarget("regrouped", 1, Position.offset(0)));
+                new SeekTarget("regrouped", 0, Position.offset(0), ""), new SeekTarget("regrouped", 1, Position.offset(0), ""));
         for (String group : List.of("re-gone", "re-again")) {
             from.create(group, config);
             from.seek(group, both);
@@ -737,7 +737,7 @@ class MirrorIT {
                     site.cluster().connect(site.cluster().certificates(), Credentials.apiKey(key))) {
                 MirrorAdmin calls = monitor.mirrors();
                 Stream.<Runnable>of(
-                                () -> calls.copyBatches(mirror, 0, new MirrorAdmin.Part(0, List.of(), 5, 0)),
+                                () -> calls.copyBatches(mirror, 0, new MirrorAdmin.Part(0, List.of(), 5, 0, 0)),
                                 () -> calls.copyPosition(
                                         mirror.status(),
                                         0,

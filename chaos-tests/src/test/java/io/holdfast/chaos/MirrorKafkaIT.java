@@ -312,12 +312,12 @@ class MirrorKafkaIT {
     /** As if Kafka had lost the record in an unclean election. */
     private static void appendToMirror(int partition) {
         RecordBatchBuilder batch = new RecordBatchBuilder(io.holdfast.record.Compression.NONE);
-        batch.add(new LogRecord(1, null, "lost".getBytes(UTF_8)));
+        batch.add(new LogRecord(1, null, "lost".getBytes(UTF_8), List.of()));
         MirrorAdmin mirrors = site.client().mirrors();
         mirrors.copyBatches(
                 mirrors.describe("bad"),
                 partition,
-                new MirrorAdmin.Part(0, List.of(new RestoredBatch(0, 1, batch.build())), 1, 0));
+                new MirrorAdmin.Part(0, List.of(new RestoredBatch(0, 1, batch.build())), 1, 0, 0));
     }
 
     @Test

@@ -102,7 +102,7 @@ class MirrorRecoveryIT {
             main.send(topic, values);
             main.run(0, "consume " + topic + " --queue workers --follow -n 2");
         }
-        main.client().consumerGroups().seek("audit", List.of(new SeekTarget("orders", 0, Position.latest())));
+        main.client().consumerGroups().seek("audit", List.of(new SeekTarget("orders", 0, Position.latest(), "")));
         long first = main.client().streams().describe("jobs").firstOffset();
         await(
                 "the removal of finished jobs",

@@ -63,7 +63,7 @@ class MirrorVerifyIT {
                 record("other", "v"),
                 record("k", null),
                 new LogRecord(1, same.key(), same.value(), List.of(new RecordHeader("h", null))),
-                new LogRecord(2, same.key(), same.value()),
+                new LogRecord(2, same.key(), same.value(), List.of()),
                 null,
                 same);
 
@@ -148,7 +148,7 @@ class MirrorVerifyIT {
         CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
             for (int i = 0; !isDone.get(); i++) {
                 source.send("busy", "key" + i);
-                source.client().consumerGroups().seek("busy", List.of(new SeekTarget("busy", 0, Position.latest())));
+                source.client().consumerGroups().seek("busy", List.of(new SeekTarget("busy", 0, Position.latest(), "")));
             }
         });
         try (var mirror = target.mirror(source, "busy")) {
@@ -258,11 +258,11 @@ class MirrorVerifyIT {
     }
 
     private static void seek(MirrorSite site, String group, String topic, long offset) {
-        site.client().consumerGroups().seek(group, List.of(new SeekTarget(topic, 0, Position.offset(offset))));
+        site.client().consumerGroups().seek(group, List.of(new SeekTarget(topic, 0, Position.offset(offset), "")));
     }
 
     private static LogRecord record(String key, String value) {
-        return new LogRecord(1, key.getBytes(UTF_8), value == null ? null : value.getBytes(UTF_8));
+        return new LogRecord(1, key.getBytes(UTF_8), value == null ? null : value.getBytes(UTF_8), List.of());
     }
 
     private static void store(String topic, LogRecord... records) {
@@ -285,6 +285,6 @@ class MirrorVerifyIT {
         }
         MirrorAdmin mirrors = target.client().mirrors();
         mirrors.follow(source.client().mirrors().describe(topic), 0, 0);
-        mirrors.copyBatches(mirrors.describe(topic), 0, new MirrorAdmin.Part(0, batches, records.length, 0));
+        mirrors.copyBatches(mirrors.describe(topic), 0, new MirrorAdmin.Part(0, batches, records.length, 0, 0));
     }
 }

@@ -200,7 +200,7 @@ class SharedNamespaceIT extends TenantConnections {
                 () -> client.topics().list().stream()
                         .anyMatch(topic -> topic.name().equals(letters)));
         client.consumerGroups().create("declared", ConsumerGroupConfig.builder().build());
-        client.consumerGroups().seek("declared", List.of(new SeekTarget(letters, null, Position.earliest())));
+        client.consumerGroups().seek("declared", List.of(new SeekTarget(letters, null, Position.earliest(), "")));
 
         var stream = RecordServiceGrpc.newBlockingV2Stub(
                         keep(new TenantGrpcCalls(cluster, Map.of())).as(bob))

@@ -118,7 +118,7 @@ class SkippedOffsetsIT extends AmqpCluster {
         create("events");
         publishAroundAGap("events");
         client.consumerGroups().create("audit", ConsumerGroupConfig.builder().build());
-        client.consumerGroups().seek("audit", List.of(new SeekTarget("events", 0, Position.earliest())));
+        client.consumerGroups().seek("audit", List.of(new SeekTarget("events", 0, Position.earliest(), "")));
 
         RunningCluster.await(
                 "a lag of 2",

@@ -96,7 +96,7 @@ class SurvivorBackupIT {
         client.queueGroups().create("orders", "mail", QueueGroupConfig.builder().build());
         client.backups().restorePosition(ORDERS, "mail", 2, new byte[0]);
         client.consumerGroups().create("billing", ConsumerGroupConfig.builder().build());
-        client.consumerGroups().seek("billing", List.of(new SeekTarget("orders", 0, Position.offset(3))));
+        client.consumerGroups().seek("billing", List.of(new SeekTarget("orders", 0, Position.offset(3), "")));
         client.newTransactionalProducer(
                         new TransactionSettings("open", Duration.ofMinutes(10)), ProducerSettings.DEFAULT)
                 .beginTransaction()

@@ -116,7 +116,7 @@ class TierReadsIT extends TierCluster {
                     .offset();
             Position time = Position.time(Instant.ofEpochMilli(timeMs));
 
-            client.consumerGroups().seek("auditors", List.of(new SeekTarget("history", 0, time)));
+            client.consumerGroups().seek("auditors", List.of(new SeekTarget("history", 0, time, "")));
 
             ConsumerGroupDescription.Partition sought =
                     client.consumerGroups().describe("auditors").partitions().get(0);

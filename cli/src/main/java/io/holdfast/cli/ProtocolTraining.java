@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.List;
 
 /**
  * Sends one message through a node with each of Kafka, AMQP and MQTT, so that its class archive has the classes of these protocols. It writes
@@ -42,7 +43,7 @@ final class ProtocolTraining {
     /** Tries all partitions, because the node refuses those that it does not lead. */
     private static void kafka(Socket socket) throws IOException {
         RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE);
-        builder.add(new LogRecord(-1, null, bytes(VALUE)));
+        builder.add(new LogRecord(-1, null, bytes(VALUE), List.of()));
         ByteBuffer built = builder.build();
         byte[] batch = new byte[built.remaining()];
         built.get(batch);

@@ -356,7 +356,7 @@ class ChosenRestoreTest {
     }
 
     private static void seek(String topic, long offset) {
-        client.consumerGroups().seek("readers", List.of(new SeekTarget(topic, 0, Position.offset(offset))));
+        client.consumerGroups().seek("readers", List.of(new SeekTarget(topic, 0, Position.offset(offset), "")));
     }
 
     @Test
@@ -520,7 +520,7 @@ class ChosenRestoreTest {
         client.consumerGroups().create("both", ConsumerGroupConfig.builder().build());
         for (String topic : List.of("gone", "kept")) {
             create(topic, "a", "b");
-            client.consumerGroups().seek("both", List.of(new SeekTarget(topic, 0, Position.offset(1))));
+            client.consumerGroups().seek("both", List.of(new SeekTarget(topic, 0, Position.offset(1), "")));
         }
         send(record("kept", "later").withDeliverAt(Instant.now().plus(Duration.ofDays(1))));
         backup("create");

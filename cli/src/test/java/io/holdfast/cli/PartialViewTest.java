@@ -111,7 +111,7 @@ class PartialViewTest {
                     .create("own", "workers", QueueGroupConfig.builder().build());
             admin.consumerGroups()
                     .create("foreign", ConsumerGroupConfig.builder().build());
-            admin.consumerGroups().seek("foreign", List.of(new SeekTarget("own", 0, Position.earliest())));
+            admin.consumerGroups().seek("foreign", List.of(new SeekTarget("own", 0, Position.earliest(), "")));
             try (Producer producer = admin.newProducer()) {
                 producer.send(ProducerRecord.of("own", null, new byte[1])).join();
                 producer.send(ProducerRecord.of("own", null, new byte[1])

@@ -83,7 +83,7 @@ class RecordHoldersTest {
                 .create("jobs", "workers", QueueGroupConfig.builder().build());
         send("jobs", "a", "b", "c");
         client.consumerGroups().create("audit", ConsumerGroupConfig.builder().build());
-        client.consumerGroups().seek("audit", List.of(new SeekTarget("jobs", 0, Position.offset(2))));
+        client.consumerGroups().seek("audit", List.of(new SeekTarget("jobs", 0, Position.offset(2), "")));
         awaitHolder("jobs", "a queue group", 0);
 
         client.snapshots().create("before", "jobs", "workers");
@@ -191,7 +191,7 @@ class RecordHoldersTest {
 
     private static boolean seek(long offset) {
         try {
-            client.consumerGroups().seek("seeker", List.of(new SeekTarget("sought", 0, Position.offset(offset))));
+            client.consumerGroups().seek("seeker", List.of(new SeekTarget("sought", 0, Position.offset(offset), "")));
             return true;
         } catch (HoldfastException e) {
             assertThat(e).hasMessageContaining("offset");

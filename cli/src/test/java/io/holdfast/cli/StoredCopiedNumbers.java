@@ -35,7 +35,7 @@ record StoredCopiedNumbers(HoldfastClient client, String topic) {
 
         mirrors.follow(source, 0, 1);
         MirroredTopic mirror = mirrors.describe(topic);
-        mirrors.copyBatches(mirror, 0, new MirrorAdmin.Part(0, List.of(), 1, 0));
+        mirrors.copyBatches(mirror, 0, new MirrorAdmin.Part(0, List.of(), 1, 0, 0));
         mirrors.copyNumbers(mirror.status(), 0, numbers);
     }
 

@@ -31,7 +31,7 @@ record StoredDeletions(HoldfastClient client, String topic) {
         }
         client.topics().trim(partition(), 2);
         MirroredTopic mirror = new StoredMirrors(client).fill(topic + "-mirror");
-        client.mirrors().copyBatches(mirror, 0, new MirrorAdmin.Part(9, List.of(), 9, 7));
+        client.mirrors().copyBatches(mirror, 0, new MirrorAdmin.Part(9, List.of(), 9, 7, 0));
 
         // The second batch alone would fit.
         StoredBatch kept = read(2).get(0);

@@ -46,7 +46,7 @@ record StoredKafkaReaders(HoldfastClient client, String kafka) {
         client.consumerGroups().create("fast", ConsumerGroupConfig.builder().build());
         for (String topic : List.of("audits", "unwanted")) {
             send(topic, 400);
-            client.consumerGroups().seek("fast", List.of(new SeekTarget(topic, 0, Position.latest())));
+            client.consumerGroups().seek("fast", List.of(new SeekTarget(topic, 0, Position.latest(), "")));
         }
         while (client.topics().offsets("unwanted", Position.earliest()).get(0) == 0) {
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());

@@ -55,13 +55,13 @@ public record StoredMirrors(HoldfastClient client) {
         client.queueGroups().create(name, "workers", QueueGroupConfig.builder().build());
         MirroredTopic mirror = client.mirrors().describe(name);
         client.mirrors()
-                .copyBatches(mirror, 0, new MirrorAdmin.Part(0, List.of(batch(5, 1_000), batch(7, 2_000)), 9, 5));
+                .copyBatches(mirror, 0, new MirrorAdmin.Part(0, List.of(batch(5, 1_000), batch(7, 2_000)), 9, 5, 0));
         return mirror;
     }
 
     private static RestoredBatch batch(long offset, long appendMs) {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
-        batch.add(new LogRecord(1, null, ("at " + offset).getBytes(UTF_8)));
+        batch.add(new LogRecord(1, null, ("at " + offset).getBytes(UTF_8), List.of()));
         return new RestoredBatch(offset, appendMs, batch.build());
     }
 
@@ -76,7 +76,7 @@ public record StoredMirrors(HoldfastClient client) {
                 .extracting("lagRecords", "problem")
                 .containsExactly(42L, "a problem");
         assertThat(following.status().queueGroups()).containsExactly("workers");
-        assertThat(mirrors.copyBatches(following, 0, new MirrorAdmin.Part(9, List.of(batch(9, 1_500)), 10, 0)))
+        assertThat(mirrors.copyBatches(following, 0, new MirrorAdmin.Part(9, List.of(batch(9, 1_500)), 10, 0, 0)))
                 .isEqualTo(10);
         assertThat(mirrors.describe(following.name())
                         .queueGroups()
@@ -90,7 +90,7 @@ public record StoredMirrors(HoldfastClient client) {
                         .batches())
                 .extracting(StoredBatch::appendTimeMs)
                 .containsExactly(1_000L, 2_000L, 2_000L);
-        client.consumerGroups().seek(prefix, List.of(new SeekTarget(following.name(), 0, Position.offset(8))));
+        client.consumerGroups().seek(prefix, List.of(new SeekTarget(following.name(), 0, Position.offset(8), "")));
         assertThat(mirrors.copyOffsets(following.status(), group(prefix), List.of(new BackupCut.Offset(0, 0, 7, ""))))
                 .isFalse();
 

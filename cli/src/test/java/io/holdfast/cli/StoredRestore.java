@@ -45,7 +45,7 @@ record StoredRestore(HoldfastClient client) {
 
     static RestoredBatch batch(long offset, long appendMs) {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
-        batch.add(new LogRecord(appendMs, null, new byte[100]));
+        batch.add(new LogRecord(appendMs, null, new byte[100], List.of()));
         return new RestoredBatch(offset, appendMs, batch.build());
     }
 

@@ -80,7 +80,7 @@ record StoredState(int level, HoldfastClient client, String kafka) {
         }
         writeQueue();
         client.consumerGroups().create("billing", ConsumerGroupConfig.builder().build());
-        client.consumerGroups().seek("billing", List.of(new SeekTarget("orders", 0, Position.offset(7))));
+        client.consumerGroups().seek("billing", List.of(new SeekTarget("orders", 0, Position.offset(7), "")));
         client.security().createUser("alice", "a long password", List.of("staff"));
         client.security().grant(List.of(PERMISSION));
         if (level >= 3) {

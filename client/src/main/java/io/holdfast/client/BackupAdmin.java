@@ -137,19 +137,6 @@ public final class BackupAdmin {
         return new StoredBatches(batches, response.getNextOffset());
     }
 
-    /**
-     * Creates a topic whose partitions have the same keys as those of the topic that it replaces.
-     *
-     * @param keys of each partition, in order. Together they cover all hashes. Empty: all partitions have equal shares
-     */
-    public Topic restoreTopic(String name, TopicConfig config, List<PartitionKeys> keys) {
-        return topics.create(CreateTopicRequest.newBuilder()
-                .setName(name)
-                .setConfig(TopicMessages.toProto(config))
-                .addAllKeys(keys.stream().map(TopicMessages::toProto).toList())
-                .build());
-    }
-
     /** Creates a dead-letter topic. Without a restore the cluster creates it when a group needs it. */
     public Topic restoreDeadLetterTopic(String name, TopicConfig config) {
         return topics.create(CreateTopicRequest.newBuilder()

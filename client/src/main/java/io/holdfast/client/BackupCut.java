@@ -42,31 +42,6 @@ public record BackupCut(
             byte[] relayState,
             byte[] numbers,
             long localStart) {
-        /** Without records in the tier. */
-        public Partition(
-                long start,
-                long end,
-                long skipped,
-                PartitionKeys keys,
-                List<Long> uncommitted,
-                List<Long> unrelayed,
-                Schedule schedule,
-                byte[] relayState,
-                byte[] numbers) {
-            this(start, end, skipped, keys, uncommitted, unrelayed, schedule, relayState, numbers, 0);
-        }
-
-        /** Without the state of a relay, and without numbers. */
-        public Partition(
-                long start,
-                long end,
-                long skipped,
-                PartitionKeys keys,
-                List<Long> uncommitted,
-                List<Long> unrelayed,
-                Schedule schedule) {
-            this(start, end, skipped, keys, uncommitted, unrelayed, schedule, new byte[0], new byte[0]);
-        }
     }
 
     /** The scheduled records of a partition: those with a number below {@code end}, without the uncommitted ones. */
@@ -101,9 +76,6 @@ public record BackupCut(
      * @param isCopy whether it has offsets that a mirror has set, and neither other offsets nor members
      */
     public record Offsets(ConsumerGroup group, List<Offset> committed, List<Long> interest, boolean isCopy) {
-        public Offsets(ConsumerGroup group, List<Offset> committed, List<Long> interest) {
-            this(group, committed, interest, false);
-        }
     }
 
     /** A committed offset. */

@@ -104,11 +104,6 @@ public final class BackupCuts {
                 RestoreProgressRequest.newBuilder().setQueueGroup(group).setQueuePart(ByteString.copyFrom(part)));
     }
 
-    /** Lets a topic keep its records for a consumer group that has no offsets in it. */
-    public void restoreInterest(String topic, String group) {
-        restore(TopicPartition.of(topic, 0), RestoreProgressRequest.newBuilder().setConsumerGroup(group));
-    }
-
     /** Lets the waiting records of these subjects reach bound queues. Call it before {@link #restoreUnrelayed(TopicPartition, List)}. */
     public void restoreFormerSubjects(String topic, Map<String, Long> formerSubjects) {
         if (!formerSubjects.isEmpty()) {

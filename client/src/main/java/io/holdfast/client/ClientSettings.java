@@ -36,17 +36,6 @@ public record ClientSettings(
         boolean plaintextLogin,
         String rack) {
 
-    /** Without a login in plain text, and without a rack. */
-    public ClientSettings(
-            List<String> addresses,
-            String name,
-            Duration connectTimeout,
-            Duration requestTimeout,
-            @Nullable Path certificates,
-            @Nullable Credentials credentials) {
-        this(addresses, name, connectTimeout, requestTimeout, certificates, credentials, false, "");
-    }
-
     public ClientSettings {
         addresses = List.copyOf(addresses);
         if (addresses.isEmpty() || addresses.contains("")) {

@@ -24,18 +24,6 @@ public record ClusterDescription(
         List<ReplicaDescription> replicas,
         AnsweringNode answered,
         int highestFeatureLevel) {
-    /** For a cluster whose feature level cannot be raised. */
-    public ClusterDescription(
-            String id,
-            List<NodeDescription> nodes,
-            int metadataLeader,
-            int topics,
-            int partitions,
-            int featureLevel,
-            List<ReplicaDescription> replicas,
-            AnsweringNode answered) {
-        this(id, nodes, metadataLeader, topics, partitions, featureLevel, replicas, answered, featureLevel);
-    }
 
     /**
      * What a node reports about itself.

@@ -9,8 +9,4 @@ import java.time.Instant;
  * @param displayText the text with the names that clients gave, where it has encoded names of topics and groups
  */
 public record ClusterEvent(long number, Instant time, String text, String displayText) {
-    /** For an event without encoded names. */
-    public ClusterEvent(long number, Instant time, String text) {
-        this(number, time, text, text);
-    }
 }

@@ -30,10 +30,6 @@ public record ConsumerGroupDescription(ConsumerGroup group, List<Member> members
             Map<String, String> filters,
             String address,
             boolean broadcast) {
-        /** A member whose partitions are assigned to it. */
-        public Member(String id, String instance, String rack, List<String> topics, int owned, boolean away) {
-            this(id, instance, rack, topics, owned, away, Map.of(), "", false);
-        }
     }
 
     /**
@@ -69,36 +65,5 @@ public record ConsumerGroupDescription(ConsumerGroup group, List<Member> members
             @Nullable Duration drain,
             @Nullable HoldfastException error,
             String metadata) {
-        /** A partition without metadata. */
-        public Partition(
-                TopicPartition partition,
-                String member,
-                long ownershipEpoch,
-                String nextMember,
-                @Nullable Long committed,
-                long logStartOffset,
-                long end,
-                long lag,
-                @Nullable Duration lagTime,
-                double consumedPerSecond,
-                double producedPerSecond,
-                @Nullable Duration drain,
-                @Nullable HoldfastException error) {
-            this(
-                    partition,
-                    member,
-                    ownershipEpoch,
-                    nextMember,
-                    committed,
-                    logStartOffset,
-                    end,
-                    lag,
-                    lagTime,
-                    consumedPerSecond,
-                    producedPerSecond,
-                    drain,
-                    error,
-                    "");
-        }
     }
 }

@@ -32,14 +32,5 @@ public record GroupBacklogs(List<Backlog> groups, List<Integer> missingNodes) {
             @Nullable Double finishedPerSecond,
             String displayName,
             Duration stalledFor) {
-        public Backlog(
-                boolean isQueue,
-                String topic,
-                String group,
-                long records,
-                @Nullable Duration oldestAge,
-                long deadLetters) {
-            this(isQueue, topic, group, records, oldestAge, deadLetters, null, "", Duration.ZERO);
-        }
     }
 }

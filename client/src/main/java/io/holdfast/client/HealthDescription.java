@@ -28,37 +28,6 @@ public record HealthDescription(
         List<DeletedHome> deletedHomes,
         Map<Integer, String> diskTroubles,
         List<TopicPartition> waitingForRoom) {
-    /** Without troubles of disks, and without partitions that wait for room. */
-    public HealthDescription(
-            int unavailable,
-            int underReplicated,
-            @Nullable Replication metadata,
-            Map<TopicPartition, Replication> impaired,
-            Map<Integer, String> notReady,
-            List<DrainingGroup> drainingGroups,
-            List<DeletedHome> deletedHomes) {
-        this(
-                unavailable,
-                underReplicated,
-                metadata,
-                impaired,
-                notReady,
-                drainingGroups,
-                deletedHomes,
-                Map.of(),
-                List.of());
-    }
-
-    /** Without deleted homes. */
-    public HealthDescription(
-            int unavailable,
-            int underReplicated,
-            @Nullable Replication metadata,
-            Map<TopicPartition, Replication> impaired,
-            Map<Integer, String> notReady,
-            List<DrainingGroup> drainingGroups) {
-        this(unavailable, underReplicated, metadata, impaired, notReady, drainingGroups, List.of());
-    }
 
     /**
      * A deleted topic whose records may still wait for the queues that are bound to their subjects.

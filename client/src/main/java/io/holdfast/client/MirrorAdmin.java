@@ -223,10 +223,6 @@ public final class MirrorAdmin {
      * @param localStart see {@link MirroredTopic.Partition}
      */
     public record Part(long from, List<RestoredBatch> batches, long next, long start, long localStart) {
-        /** For a source without records in the tier. */
-        public Part(long from, List<RestoredBatch> batches, long next, long start) {
-            this(from, batches, next, start, 0);
-        }
     }
 
     /** Has no effect if the partition ends at another offset than the part begins. Returns its end in either case. */

@@ -56,64 +56,6 @@ public record MirroredTopic(
             byte[] relayState,
             long kept,
             long localStart) {
-        /** For a partition without records in the tier. */
-        public Partition(
-                String problem,
-                long start,
-                long end,
-                long highWatermark,
-                long recordsEnd,
-                List<Long> skipped,
-                List<Long> unrelayed,
-                long promotedAt,
-                long missed,
-                String leader,
-                long scheduled,
-                byte[] relayState,
-                long kept) {
-            this(
-                    problem,
-                    start,
-                    end,
-                    highWatermark,
-                    recordsEnd,
-                    skipped,
-                    unrelayed,
-                    promotedAt,
-                    missed,
-                    leader,
-                    scheduled,
-                    relayState,
-                    kept,
-                    0);
-        }
-
-        public Partition(
-                String problem,
-                long start,
-                long end,
-                long highWatermark,
-                long recordsEnd,
-                List<Long> skipped,
-                List<Long> unrelayed,
-                long promotedAt,
-                long missed,
-                String leader) {
-            this(
-                    problem,
-                    start,
-                    end,
-                    highWatermark,
-                    recordsEnd,
-                    skipped,
-                    unrelayed,
-                    promotedAt,
-                    missed,
-                    leader,
-                    0,
-                    new byte[0],
-                    unrelayed.isEmpty() ? end : unrelayed.get(0));
-        }
 
         /** How many offsets from this one on can have committed records. */
         public long offsetsFrom(long offset) {

@@ -18,7 +18,4 @@ public record QueueGroup(
         Instant created,
         long version,
         String displayName) {
-    public QueueGroup(String topic, String name, long id, QueueGroupConfig config, Instant created, long version) {
-        this(topic, name, id, config, created, version, "");
-    }
 }

@@ -45,46 +45,6 @@ public record QueueGroupDescription(QueueGroup group, List<Partition> partitions
             byte[] deadLetterState,
             @Nullable HoldfastException error,
             boolean readyIsUpperBound) {
-
-        /** With an exact number of ready records. */
-        public Partition(
-                int partition,
-                long floor,
-                long next,
-                long end,
-                long ready,
-                long leased,
-                long waiting,
-                long parked,
-                long dead,
-                long deadPending,
-                @Nullable Duration oldestAge,
-                double settledPerSecond,
-                double producedPerSecond,
-                @Nullable Duration drain,
-                List<Member> members,
-                byte[] deadLetterState,
-                @Nullable HoldfastException error) {
-            this(
-                    partition,
-                    floor,
-                    next,
-                    end,
-                    ready,
-                    leased,
-                    waiting,
-                    parked,
-                    dead,
-                    deadPending,
-                    oldestAge,
-                    settledPerSecond,
-                    producedPerSecond,
-                    drain,
-                    members,
-                    deadLetterState,
-                    error,
-                    false);
-        }
     }
 
     /** A member that holds leases of a partition. */

@@ -42,19 +42,6 @@ public record QueueSettings(
         pollTimeout = Timeouts.limited(pollTimeout);
     }
 
-    /** With a fixed prefetch. */
-    public QueueSettings(
-            String topic,
-            String group,
-            String member,
-            int prefetch,
-            @Nullable Duration lease,
-            Duration pollTimeout,
-            List<Integer> partitions,
-            @Nullable QueueGroupConfig createWith) {
-        this(topic, group, member, prefetch, lease, pollTimeout, partitions, createWith, false, "");
-    }
-
     /** All partitions, with a generated member name. The group is created with the cluster's defaults if it does not exist. */
     public static QueueSettings of(String topic, String group) {
         return builder(topic, group).build();

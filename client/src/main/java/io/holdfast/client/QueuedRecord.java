@@ -30,27 +30,4 @@ public record QueuedRecord(
         @Nullable ReceivedRecord record,
         @Nullable Duration heldFor,
         @Nullable ConnectedConsumer holder) {
-    public QueuedRecord(
-            RecordPlace place,
-            RecordPhase phase,
-            int deliveryCount,
-            int failureCount,
-            String member,
-            @Nullable Duration remaining,
-            String lastFailure,
-            @Nullable Instant lastFailureTime,
-            @Nullable ReceivedRecord record) {
-        this(
-                place,
-                phase,
-                deliveryCount,
-                failureCount,
-                member,
-                remaining,
-                lastFailure,
-                lastFailureTime,
-                record,
-                null,
-                null);
-    }
 }

@@ -31,19 +31,6 @@ public record ReaderSettings(
         subjects.forEach(SubjectFilter::parse);
     }
 
-    /** Reads the records of all subjects. */
-    public ReaderSettings(
-            String topic,
-            @Nullable Integer partition,
-            Position from,
-            @Nullable Position until,
-            boolean follow,
-            ReadMode mode,
-            @Nullable String node,
-            int bytesAheadMax) {
-        this(topic, partition, from, until, follow, mode, node, bytesAheadMax, List.of());
-    }
-
     /** All partitions, from the earliest record to the end. */
     public static ReaderSettings of(String topic) {
         return builder(topic).build();

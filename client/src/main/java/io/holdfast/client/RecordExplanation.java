@@ -35,16 +35,4 @@ public record RecordExplanation(
         /** The transaction has accepted the record. */
         SETTLING
     }
-
-    /** For a record that no transaction holds back. */
-    public RecordExplanation(
-            RecordPhase phase,
-            int deliveryCount,
-            int failureCount,
-            String member,
-            @Nullable Duration remaining,
-            String lastFailure,
-            List<String> explanation) {
-        this(phase, deliveryCount, failureCount, member, remaining, lastFailure, explanation, TransactionHold.NONE, "");
-    }
 }

@@ -10,11 +10,6 @@ import java.util.List;
  */
 public record ReplicaMoves(List<Move> moves, List<TopicPartition> stuck, List<TopicPartition> waitingForRoom) {
 
-    /** Without partitions that wait for room. */
-    public ReplicaMoves(List<Move> moves, List<TopicPartition> stuck) {
-        this(moves, stuck, List.of());
-    }
-
     /**
      * One partition.
      *

@@ -21,11 +21,6 @@ public record ScrubStatus(
         List<Damage> damaged,
         long objectsChecked,
         List<Damage> damagedObjects) {
-    /** Without objects. */
-    public ScrubStatus(
-            boolean running, long bytesChecked, long bytesTotal, @Nullable Instant finished, List<Damage> damaged) {
-        this(running, bytesChecked, bytesTotal, finished, damaged, 0, List.of());
-    }
 
     /**
      * A replica with damaged data.
@@ -34,9 +29,5 @@ public record ScrubStatus(
      * @param repaired whether the damage was in a file of the journal, and the node has replaced that file
      */
     public record Damage(TopicPartition partition, String reason, boolean repaired) {
-        /** Damage that is not repaired. */
-        public Damage(TopicPartition partition, String reason) {
-            this(partition, reason, false);
-        }
     }
 }

@@ -9,8 +9,4 @@ import org.jspecify.annotations.Nullable;
  * @param metadata text to store with the offset, as Kafka's clients do; at most 4,096 characters
  */
 public record SeekTarget(String topic, @Nullable Integer partition, Position to, String metadata) {
-    /** A position without metadata. */
-    public SeekTarget(String topic, @Nullable Integer partition, Position to) {
-        this(topic, partition, to, "");
-    }
 }

@@ -20,17 +20,6 @@ public record User(
         Instant created,
         long version,
         String issuer) {
-    /** Without an issuer. */
-    public User(
-            String name,
-            List<String> roles,
-            boolean hasPassword,
-            List<ApiKey> apiKeys,
-            UserLimits limits,
-            Instant created,
-            long version) {
-        this(name, roles, hasPassword, apiKeys, limits, created, version, "");
-    }
 
     public User {
         roles = List.copyOf(roles);

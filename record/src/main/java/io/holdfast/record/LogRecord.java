@@ -13,10 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record LogRecord(long timestampMs, byte @Nullable [] key, byte @Nullable [] value, List<RecordHeader> headers) {
 
-    public LogRecord(long timestampMs, byte @Nullable [] key, byte @Nullable [] value) {
-        this(timestampMs, key, value, List.of());
-    }
-
     /** Bytes of key, value, and headers with their names. The limit for records applies to this size. */
     public long sizeInBytes() {
         long size = length(key) + length(value);

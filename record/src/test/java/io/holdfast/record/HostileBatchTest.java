@@ -45,7 +45,7 @@ class HostileBatchTest {
 
     private static RecordBatch batchOf(Compression compression, byte[] value) {
         RecordBatchBuilder builder = new RecordBatchBuilder(compression);
-        builder.add(new LogRecord(0, null, value));
+        builder.add(new LogRecord(0, null, value, List.of()));
         return new RecordBatch(builder.build());
     }
 

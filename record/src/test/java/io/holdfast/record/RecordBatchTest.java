@@ -146,7 +146,7 @@ class RecordBatchTest {
     @Test
     void shouldRefuseToInflateWithoutBound() throws Exception {
         RecordBatchBuilder builder = new RecordBatchBuilder(Compression.ZSTD);
-        builder.add(new LogRecord(0, null, new byte[8 << 20]));
+        builder.add(new LogRecord(0, null, new byte[8 << 20], List.of()));
         RecordBatch bomb = new RecordBatch(builder.build());
 
         assertThat(bomb.sizeInBytes()).isLessThan(10_000);

@@ -54,7 +54,7 @@ public final class BackupLoad {
         for (long end = 0; end < records; ) {
             List<RestoredBatch> batches = new ArrayList<>();
             for (long offset = end; offset < Math.min(records, end + perCall); offset++) {
-                LogRecord record = new LogRecord(firstMs + offset, null, value);
+                LogRecord record = new LogRecord(firstMs + offset, null, value, List.of());
                 RecordBatchBuilder batch =
                         new RecordBatchBuilder(Compression.NONE, RecordBatchBuilder.sizeInBytesMax(record));
                 batch.add(record);

@@ -325,7 +325,7 @@ class GatewaysIT {
             thread.submit(() -> delivery.receive(login, scene, () -> hasArrived.set(true)));
             RunningCluster.await("a message", RunningCluster.PATIENCE, () -> {
                 RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
-                batch.add(new LogRecord(1, null, "c".getBytes(UTF_8)));
+                batch.add(new LogRecord(1, null, "c".getBytes(UTF_8), List.of()));
                 end.set(client.mirrors()
                         .copyBatches(
                                 mirror,
@@ -335,7 +335,7 @@ class GatewaysIT {
                                         List.of(new RestoredBatch(
                                                 end.get() + 1, System.currentTimeMillis(), batch.build())),
                                         0,
-                                        0)));
+                                        0, 0)));
                 return hasArrived.get();
             });
         } finally {

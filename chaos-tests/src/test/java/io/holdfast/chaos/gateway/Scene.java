@@ -64,7 +64,7 @@ final class Scene {
     void createGroup() {
         createTopic();
         client.consumerGroups().create(name, ConsumerGroupConfig.builder().build());
-        client.consumerGroups().seek(name, List.of(new SeekTarget(name, 0, Position.offset(1))));
+        client.consumerGroups().seek(name, List.of(new SeekTarget(name, 0, Position.offset(1), "")));
     }
 
     void createMember() {

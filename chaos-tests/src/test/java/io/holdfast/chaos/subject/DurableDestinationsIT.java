@@ -463,7 +463,7 @@ class DurableDestinationsIT {
         client.topics().create("flags", config);
         bind("mast", "flag.#", ROOM_FOR_ONE);
         client.consumerGroups().create("watch", ConsumerGroupConfig.builder().build());
-        client.consumerGroups().seek("watch", List.of(new SeekTarget("flags", 0, Position.earliest())));
+        client.consumerGroups().seek("watch", List.of(new SeekTarget("flags", 0, Position.earliest(), "")));
         try (Device device = device("lookout");
                 Producer producer = client.newProducer()) {
             device.subscribe("flag/#", 1);

@@ -221,7 +221,7 @@ class RouterIT {
 
     private static void restore(int node, String topic, String value) {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
-        batch.add(new LogRecord(1, null, value.getBytes(UTF_8)));
+        batch.add(new LogRecord(1, null, value.getBytes(UTF_8), List.of()));
         RestoreBatchesRequest request = RestoreBatchesRequest.newBuilder()
                 .setPartition(TopicPartition.newBuilder().setTopic(topic))
                 .setAppendTimeMs(System.currentTimeMillis())

@@ -106,7 +106,7 @@ final class OrderedCut implements CutSource {
                         one.partition().topicId(), one.partition().partition(), offset, one.metadata()));
             }
         }
-        return new BackupCut.Offsets(group, committed, List.of());
+        return new BackupCut.Offsets(group, committed, List.of(), false);
     }
 
     private List<BackupCut.QueuePosition> positions(QueueGroup group) throws StaleCutException {
@@ -153,7 +153,7 @@ final class OrderedCut implements CutSource {
             }
             long start = p < starts.size() ? starts.get(p) : 0;
             partitions.add(new BackupCut.Partition(
-                    start, Math.max(start, ends.get(p)), 0, keys, List.of(), List.of(), BackupCut.Schedule.EMPTY));
+                    start, Math.max(start, ends.get(p)), 0, keys, List.of(), List.of(), BackupCut.Schedule.EMPTY, new byte[0], new byte[0], 0));
         }
         skipped.put(topic.id(), copier.checkSkippedOffsets(topic));
         return new BackupCut.Log(topic, partitions, false, Map.of());

@@ -100,7 +100,7 @@ final class PartitionRestore {
         if (target.partitions().get(partition.partition()).start() < range.start()) {
             end = client.mirrors()
                     .copyBatches(
-                            target, partition.partition(), new MirrorAdmin.Part(end, List.of(), end, range.start()));
+                            target, partition.partition(), new MirrorAdmin.Part(end, List.of(), end, range.start(), 0));
         }
         if (end >= range.end()) {
             return;

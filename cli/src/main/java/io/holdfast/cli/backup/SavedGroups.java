@@ -58,7 +58,7 @@ final class SavedGroups {
         return byTopic.get(topic.part().name()).stream()
                 .filter(group -> choice.isWhole() || !cut.isDeleted(group))
                 .map(group -> new BackupCut.Queue(
-                        new QueueGroup(topic.name(), group.name(), 0, config(group), Instant.EPOCH, 0),
+                        new QueueGroup(topic.name(), group.name(), 0, config(group), Instant.EPOCH, 0, ""),
                         declared(group),
                         IntStream.range(0, topic.part().partitions().size())
                                 .mapToObj(p -> position(topic, group, p))

@@ -159,7 +159,7 @@ record SavedState(
                         interest.get(group.name()).stream()
                                 .flatMap(one -> Stream.ofNullable(unrenamed(one.topic())))
                                 .map(topic -> topic.part().topicId())
-                                .toList()))
+                                .toList(), false))
                 .toList();
     }
 

@@ -197,9 +197,9 @@ public final class ConsumerGroupCommand extends CommandGroup {
             targets.addAll(SeekFile.read(file));
         } else if (file == null && topic != null && to != null) {
             if (partitions == null) {
-                targets.add(new SeekTarget(topic, null, to));
+                targets.add(new SeekTarget(topic, null, to, ""));
             } else {
-                partitions.forEach(partition -> targets.add(new SeekTarget(topic, partition, to)));
+                partitions.forEach(partition -> targets.add(new SeekTarget(topic, partition, to, "")));
             }
         } else {
             throw new ParameterException(spec.commandLine(), "give --topic and --to, or --file");

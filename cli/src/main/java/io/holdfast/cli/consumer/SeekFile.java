@@ -48,7 +48,7 @@ final class SeekFile {
         }
         int partition = (int) Numbers.whole(words.get(1), 0, Integer.MAX_VALUE);
         SeekTarget target = new SeekTarget(
-                words.get(0), partition, Position.offset(Numbers.whole(words.get(2), 0, Long.MAX_VALUE)));
+                words.get(0), partition, Position.offset(Numbers.whole(words.get(2), 0, Long.MAX_VALUE)), "");
         String name = words.get(0) + "/" + partition;
         SeekTarget before = targets.put(name, target);
         if (before != null && !before.equals(target)) {

@@ -81,7 +81,7 @@ final class OffsetCopy {
                 continue;
             }
             MirroredTopic to = topic.to();
-            BackupCut.Offsets none = new BackupCut.Offsets(group.group(), List.of(), List.of());
+            BackupCut.Offsets none = new BackupCut.Offsets(group.group(), List.of(), List.of(), false);
             BackupCut.Offsets known = topic.isPromoting()
                     ? none
                     : present.get().getOrDefault(group.group().name(), none);

@@ -127,7 +127,7 @@ final class ForeignSource implements MirrorSource {
                             .map(one -> new BackupCut.Offset(
                                     id(one.place().topic()), one.place().partition(), one.offset(), one.metadata()))
                             .toList(),
-                    List.of()));
+                    List.of(), false));
         }
         return all;
     }

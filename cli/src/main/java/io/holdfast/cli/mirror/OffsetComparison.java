@@ -34,7 +34,7 @@ final class OffsetComparison {
             }
             String subject = "consumer group " + group.group().name();
             BackupCut.Offsets copy = copies.getOrDefault(
-                    group.group().name(), new BackupCut.Offsets(group.group(), List.of(), List.of()));
+                    group.group().name(), new BackupCut.Offsets(group.group(), List.of(), List.of(), false));
             if (withSettings) {
                 found.compareSettings(
                         subject, group.group().config(), copy.group().config());

@@ -21,7 +21,7 @@ class SeekFileTest {
     void shouldReadAFileFromWindows() throws IOException {
         assertThat(read("\uFEFFt 0 5\r\n\r\n# more\r\nt\t1\t7 \r\n"))
                 .containsExactly(
-                        new SeekTarget("t", 0, Position.offset(5)), new SeekTarget("t", 1, Position.offset(7)));
+                        new SeekTarget("t", 0, Position.offset(5), ""), new SeekTarget("t", 1, Position.offset(7), ""));
     }
 
     @Test

@@ -27,8 +27,8 @@ class SubscriptionExaminationTest {
         assertThat(report(member("a", "red", false), member("b", "red", false))).isEqualTo("[]");
         assertThat(report(member("a", "red", true), member("a", "blue", true))).isEqualTo("[]");
         assertThat(report(
-                        new Member("a", "", "", List.of("t"), 1, false),
-                        new Member("b", "", "", List.of("u"), 1, false)))
+                        new Member("a", "", "", List.of("t"), 1, false, Map.of(), "", false),
+                        new Member("b", "", "", List.of("u"), 1, false, Map.of(), "", false)))
                 .isEqualTo("[]");
     }
 

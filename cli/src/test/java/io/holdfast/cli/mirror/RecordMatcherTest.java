@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.cli.mirror.RecordCursor.Placed;
 import io.holdfast.record.LogRecord;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RecordMatcherTest {
@@ -30,7 +31,7 @@ class RecordMatcherTest {
         RecordMatcher matcher = new RecordMatcher(findings, Duration.ofDays(1), 2);
 
         matcher.compare(null, record(0, 7));
-        matcher.compare(new Placed(1, 0, new LogRecord(1, new byte[] {8}, null)), null); // an expired tombstone
+        matcher.compare(new Placed(1, 0, new LogRecord(1, new byte[] {8}, null, List.of())), null); // an expired tombstone
         matcher.passLater(record(2, 7), null);
         matcher.finish();
 
@@ -48,6 +49,6 @@ class RecordMatcherTest {
     }
 
     private static Placed record(long offset, int key) {
-        return new Placed(offset, 0, new LogRecord(1, new byte[] {(byte) key}, new byte[1]));
+        return new Placed(offset, 0, new LogRecord(1, new byte[] {(byte) key}, new byte[1], List.of()));
     }
 }

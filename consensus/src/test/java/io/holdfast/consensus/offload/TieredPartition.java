@@ -65,7 +65,7 @@ final class TieredPartition implements Closeable {
             batch.add(new LogRecord(
                     first + i,
                     null,
-                    ByteBuffer.allocate(bytes).putLong(first + i).array()));
+                    ByteBuffer.allocate(bytes).putLong(first + i).array(), List.of()));
         }
         appendMs.put(first, clockMs.addAndGet(10));
         replica.writes()

@@ -48,7 +48,7 @@ public final class BareMachine {
     /** A command that appends one record. */
     public static ByteBuffer append(String value) {
         RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE);
-        builder.add(new LogRecord(1000, null, value.getBytes(UTF_8)));
+        builder.add(new LogRecord(1000, null, value.getBytes(UTF_8), List.of()));
         ByteBuffer batch = builder.build();
         AppendCommand.Builder append = AppendCommand.newBuilder()
                 .addBatches(BatchHeader.newBuilder()

@@ -89,7 +89,7 @@ class InterruptedSalvageTest {
 
     private static void append(SinglePartition partition, String value) {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
-        batch.add(new LogRecord(0, null, value.getBytes(ISO_8859_1)));
+        batch.add(new LogRecord(0, null, value.getBytes(ISO_8859_1), List.of()));
         partition
                 .replica()
                 .writes()

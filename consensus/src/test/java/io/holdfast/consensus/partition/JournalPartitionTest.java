@@ -204,7 +204,7 @@ class JournalPartitionTest {
         if (sequence >= 0) {
             batch.producer(PRODUCER, 0, sequence);
         }
-        batch.add(new LogRecord(0, null, value));
+        batch.add(new LogRecord(0, null, value, List.of()));
         return batch.build();
     }
 

@@ -70,7 +70,7 @@ class QueueGroupRestartTest {
     private static void append(PartitionReplica replica, int records) {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
         for (int i = 0; i < records; i++) {
-            batch.add(new LogRecord(0, null, new byte[1]));
+            batch.add(new LogRecord(0, null, new byte[1], List.of()));
         }
         replica.writes()
                 .append(new BatchAppend(batch.build(), null, BatchAppend.Terms.NONE))

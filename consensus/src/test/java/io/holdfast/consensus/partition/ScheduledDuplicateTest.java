@@ -8,6 +8,7 @@ import io.holdfast.record.Compression;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.RecordBatchBuilder;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +23,7 @@ class ScheduledDuplicateTest {
     private static AppendResult append(PartitionReplica replica, int sequence, @Nullable Long dueMs) {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
         batch.producer(42, 0, sequence);
-        batch.add(new LogRecord(0, null, new byte[1]));
+        batch.add(new LogRecord(0, null, new byte[1], List.of()));
         return replica.writes()
                 .append(new BatchAppend(
                         batch.build(),

@@ -20,7 +20,7 @@ class AppendQueueTest {
 
     private static BatchAppend batch(Terms terms) {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
-        batch.add(new LogRecord(0, null, new byte[60]));
+        batch.add(new LogRecord(0, null, new byte[60], List.of()));
         return new BatchAppend(batch.build(), null, terms);
     }
 

@@ -58,7 +58,7 @@ class RecordCacheTest {
     private static ByteBuffer batch(byte[] value, int count) {
         RecordBatchBuilder builder = new RecordBatchBuilder(Compression.ZSTD);
         for (int i = 0; i < count; i++) {
-            builder.add(new LogRecord(5, null, value));
+            builder.add(new LogRecord(5, null, value, List.of()));
         }
         return builder.build();
     }

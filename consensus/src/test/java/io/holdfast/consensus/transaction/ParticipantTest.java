@@ -162,7 +162,7 @@ class ParticipantTest {
 
     private CompletableFuture<AppendResult> append(TransactionStamp stamp, long sequence) {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
-        batch.add(new LogRecord(1, null, "x".repeat(VALUE_BYTES).getBytes(UTF_8)));
+        batch.add(new LogRecord(1, null, "x".repeat(VALUE_BYTES).getBytes(UTF_8), List.of()));
         return replica.writes()
                 .append(new BatchAppend(
                         batch.build(),

@@ -23,8 +23,8 @@ class DeadLetterBatchTest {
 
     @Test
     void shouldKeepARecordThatIsSmallOnlyWhenCompressed() throws Exception {
-        assertThat(batch.add(new LogRecord(0, null, new byte[3 * BYTES_MAX]))).isTrue();
-        assertThat(batch.add(new LogRecord(0, null, new byte[1]))).isFalse();
+        assertThat(batch.add(new LogRecord(0, null, new byte[3 * BYTES_MAX], List.of()))).isTrue();
+        assertThat(batch.add(new LogRecord(0, null, new byte[1], List.of()))).isFalse();
         assertThat(records().get(0).value()).hasSize(3 * BYTES_MAX);
     }
 
@@ -32,7 +32,7 @@ class DeadLetterBatchTest {
     void shouldLeaveOutContentThatNoBatchHolds() throws Exception {
         byte[] noise = new byte[BYTES_MAX];
         new Random(1).nextBytes(noise);
-        assertThat(batch.add(new LogRecord(0, null, noise))).isTrue();
+        assertThat(batch.add(new LogRecord(0, null, noise, List.of()))).isTrue();
         assertThat(records().get(0).value()).isNull();
     }
 

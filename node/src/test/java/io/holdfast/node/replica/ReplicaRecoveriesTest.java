@@ -344,7 +344,7 @@ class ReplicaRecoveriesTest {
         node.lead(group);
         replica().leads();
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
-        batch.add(new LogRecord(0, null, value));
+        batch.add(new LogRecord(0, null, value, List.of()));
         replica()
                 .writes()
                 .append(new BatchAppend(batch.build(), null, BatchAppend.Terms.NONE))

@@ -277,7 +277,7 @@ class ReplicaSealsTest {
     /** The record is so large that Ratis keeps it only in the segment. */
     private void append() {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
-        batch.add(new LogRecord(0, null, new byte[PayloadStore.WRITTEN_ONCE_BYTES_MIN]));
+        batch.add(new LogRecord(0, null, new byte[PayloadStore.WRITTEN_ONCE_BYTES_MIN], List.of()));
         AppendResult result = replica()
                 .writes()
                 .append(new BatchAppend(batch.build(), null, BatchAppend.Terms.NONE))

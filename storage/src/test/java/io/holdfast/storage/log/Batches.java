@@ -19,7 +19,7 @@ final class Batches {
     static ByteBuffer of(String... values) {
         RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE);
         for (String value : values) {
-            builder.add(new LogRecord(1000, null, value.getBytes(UTF_8)));
+            builder.add(new LogRecord(1000, null, value.getBytes(UTF_8), List.of()));
         }
         return builder.build();
     }

@@ -190,7 +190,7 @@ final class ForwardCodec {
         byte[] value = readBytes(in);
         int count = in.readUInt32();
         if (count == 0) {
-            return new LogRecord(timestampMs, key, value);
+            return new LogRecord(timestampMs, key, value, List.of());
         }
         List<RecordHeader> headers = new ArrayList<>();
         for (int i = 0; i < count; i++) {

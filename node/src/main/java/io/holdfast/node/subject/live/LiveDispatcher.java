@@ -24,7 +24,7 @@ final class LiveDispatcher {
     /** Beyond this, the oldest request gets no "no responders", and its publisher waits until its timeout. */
     private static final int RETURNING_MAX = 10_000;
 
-    private static final LogRecord NO_RECORD = new LogRecord(0, null, null);
+    private static final LogRecord NO_RECORD = new LogRecord(0, null, null, List.of());
 
     final TargetTable targets = new TargetTable();
     final List<LogListener> logListeners = new CopyOnWriteArrayList<>();

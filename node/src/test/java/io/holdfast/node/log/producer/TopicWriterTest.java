@@ -69,7 +69,7 @@ class TopicWriterTest {
     private void add(String subject, String value, PublisherOrder.@Nullable Ticket ticket) {
         writer.add(new PendingRecord(
                 Subject.parse(subject),
-                new LogRecord(1, null, value.getBytes(UTF_8)),
+                new LogRecord(1, null, value.getBytes(UTF_8), List.of()),
                 null,
                 MessageId.NONE,
                 result -> assertThat(results.put(value, result)).isNull(),
@@ -82,7 +82,7 @@ class TopicWriterTest {
         writer.add(IntStream.range(0, records)
                 .mapToObj(i -> new PendingRecord(
                         null,
-                        new LogRecord(1, new byte[] {(byte) i}, new byte[bytes]),
+                        new LogRecord(1, new byte[] {(byte) i}, new byte[bytes], List.of()),
                         null,
                         MessageId.NONE,
                         result -> {},

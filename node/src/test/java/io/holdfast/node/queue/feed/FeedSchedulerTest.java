@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Which node gets the next records. */
 class FeedSchedulerTest implements FeedScheduler.Source {
     private static final List<LeasedRecord> ONE =
-            List.of(new LeasedRecord(0, 0, new LogRecord(0, null, null), 1, 1, 1, 0, false, false, 0));
+            List.of(new LeasedRecord(0, 0, new LogRecord(0, null, null, List.of()), 1, 1, 1, 0, false, false, 0));
 
     private final Steps steps = new Steps();
     private final FeedExecutor serial = steps.newSerial();

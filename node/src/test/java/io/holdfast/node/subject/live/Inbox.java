@@ -32,19 +32,19 @@ final class Inbox implements LiveReceiver {
     }
 
     static LiveMessage message(String subject, String text) {
-        return new LiveMessage(Subject.parse(subject), null, new LogRecord(0, null, text.getBytes(UTF_8)));
+        return new LiveMessage(Subject.parse(subject), null, new LogRecord(0, null, text.getBytes(UTF_8), List.of()));
     }
 
     static LiveMessage message(String subject, int bytes) {
-        return new LiveMessage(Subject.parse(subject), null, new LogRecord(0, null, new byte[bytes]));
+        return new LiveMessage(Subject.parse(subject), null, new LogRecord(0, null, new byte[bytes], List.of()));
     }
 
     static LiveMessage request(String subject, String replyTo) {
-        return new LiveMessage(Subject.parse(subject), Subject.parse(replyTo), new LogRecord(0, null, new byte[0]));
+        return new LiveMessage(Subject.parse(subject), Subject.parse(replyTo), new LogRecord(0, null, new byte[0], List.of()));
     }
 
     static LiveMessage fromLog(String subject, LiveMessage.Origin origin) {
-        LogRecord record = new LogRecord(0, null, origin.name().getBytes(UTF_8));
+        LogRecord record = new LogRecord(0, null, origin.name().getBytes(UTF_8), List.of());
         return new LiveMessage(Subject.parse(subject), null, record, "topic", origin);
     }
 

@@ -63,7 +63,7 @@ class LinkedBusesTest {
         Subject subject = Subject.parse("€".repeat(170));
         List<LiveMessage> sent = List.of(
                 new LiveMessage(subject, subject, new LogRecord(-1, new byte[0], null, headers), "t", Origin.LOG),
-                new LiveMessage(subject, null, new LogRecord(7, null, new byte[] {2, 3})));
+                new LiveMessage(subject, null, new LogRecord(7, null, new byte[] {2, 3}, List.of())));
 
         sent.forEach(message -> here.publish(message, null));
         cluster.settle();

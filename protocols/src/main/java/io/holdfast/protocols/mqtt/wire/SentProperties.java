@@ -127,7 +127,7 @@ final class SentProperties {
     LiveMessage toMessage(Subject subject, byte[] payload) {
         long now = WallClock.millis();
         if (properties.listAll().isEmpty()) {
-            return new LiveMessage(subject, null, new LogRecord(now, null, payload));
+            return new LiveMessage(subject, null, new LogRecord(now, null, payload, List.of()));
         }
         PublishProperties kept = new PublishProperties(
                 (Integer) value(PAYLOAD_FORMAT_INDICATOR),

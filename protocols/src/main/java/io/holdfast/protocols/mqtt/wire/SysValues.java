@@ -36,6 +36,6 @@ final class SysValues {
         return new LiveMessage(
                 SubjectPaths.subject("$SYS/broker/" + name),
                 null,
-                new LogRecord(WallClock.millis(), null, value.toString().getBytes(StandardCharsets.UTF_8)));
+                new LogRecord(WallClock.millis(), null, value.toString().getBytes(StandardCharsets.UTF_8), List.of()));
     }
 }

@@ -37,7 +37,7 @@ final class Replies {
     }
 
     static LiveMessage of(Subject to, byte[] body) {
-        return new LiveMessage(to, null, new LogRecord(WallClock.millis(), null, body));
+        return new LiveMessage(to, null, new LogRecord(WallClock.millis(), null, body, List.of()));
     }
 
     /** @param status three digits and a description */

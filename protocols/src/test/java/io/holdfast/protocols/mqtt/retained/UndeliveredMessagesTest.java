@@ -64,7 +64,7 @@ class UndeliveredMessagesTest {
 
     private CompletableFuture<Set<RetainWriter>> readAfter(Duration age) {
         return messages.await(List.of(new RetainedMessages.Retained(
-                SUBJECT, new LogRecord(0, null, new byte[1]), WallClock.millis() - age.toMillis(), WRITER)));
+                SUBJECT, new LogRecord(0, null, new byte[1], List.of()), WallClock.millis() - age.toMillis(), WRITER)));
     }
 
     @Test

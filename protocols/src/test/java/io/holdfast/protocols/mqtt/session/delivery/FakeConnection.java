@@ -43,7 +43,7 @@ final class FakeConnection implements SessionListener {
     }
 
     static LiveMessage message(String subject, String value, Qos qos, boolean retain) {
-        LogRecord record = new LogRecord(0, null, value.getBytes(StandardCharsets.UTF_8));
+        LogRecord record = new LogRecord(0, null, value.getBytes(StandardCharsets.UTF_8), List.of());
         return PublishHeaders.mark(
                 new Publication(new LiveMessage(Subject.parse(subject), null, record), qos, retain), "publisher");
     }

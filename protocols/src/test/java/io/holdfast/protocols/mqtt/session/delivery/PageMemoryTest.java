@@ -57,7 +57,7 @@ class PageMemoryTest {
     private static LiveMessage message(String subject, int content, int size) {
         byte[] value = new byte[size];
         value[0] = (byte) content;
-        return new LiveMessage(Subject.parse(subject), null, new LogRecord(0, null, value));
+        return new LiveMessage(Subject.parse(subject), null, new LogRecord(0, null, value, List.of()));
     }
 
     @AfterEach
