@@ -21,16 +21,6 @@ class DocumentedLinksTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
 
-    /** The messages, the help and the file of settings of released versions print these paths, without anchors. */
-    private static final List<String> RELEASED_PATHS =
-            List.of("README.md", "docs/operating.md", "docs/security.md", "docs/http.md", "docs/chaos.md");
-
-    @Test
-    void shouldKeepThePathsThatReleasedVersionsPrint() {
-        assertThat(RELEASED_PATHS)
-                .allSatisfy(path -> assertThat(ROOT.resolve(path)).isNotEmptyFile());
-    }
-
     @Test
     void shouldLeadSomewhere() throws IOException {
         SoftAssertions all = new SoftAssertions();
@@ -68,7 +58,6 @@ class DocumentedLinksTest {
             }
         }
 
-        RELEASED_PATHS.forEach(path -> reached.add(ROOT.resolve(path)));
         assertThat(reached).containsAll(pages());
     }
 

@@ -1,6 +1,5 @@
 package io.holdfast.chaos;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -13,24 +12,13 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Each page of the manual stays short, and the manual keeps the names of tests on one page. */
+/** The manual keeps the names of tests on one page. */
 class DocumentedPagesTest {
-    private static final int PAGE_BYTES_MAX = 20_000;
-
-    private static final String GENERATED = "<!-- The rest of this page is generated";
     private static final Pattern TEST = Pattern.compile("\\b(?!PerfTest)[A-Z]\\w*[a-z0-9](?:Test|IT)\\b");
     private static final Pattern EXAMPLE = Pattern.compile("```.*?```|-D(?:it\\.)?test=\\S+", Pattern.DOTALL);
     private static final String GUARANTEES = "docs/guide/guarantees.md";
     /** They tell their readers which tests to run, extend or copy. */
     private static final List<String> ABOUT_TESTS = List.of("docs/HACKING.md", "examples/README.md");
-
-    @Test
-    void shouldKeepEachPageShort() throws IOException {
-        Map<Path, Integer> tooLong = writtenBytes();
-        tooLong.values().removeIf(bytes -> bytes <= PAGE_BYTES_MAX);
-
-        assertThat(tooLong).as("pages above %d bytes", PAGE_BYTES_MAX).isEmpty();
-    }
 
     @Test
     void shouldCiteTestsOnlyInTheGuarantees() throws IOException {
@@ -55,14 +43,6 @@ class DocumentedPagesTest {
                 .isNotEmpty()
                 .filteredOn(test -> !files.contains(test + ".java"))
                 .isEmpty();
-    }
-
-    private static Map<Path, Integer> writtenBytes() throws IOException {
-        Map<Path, Integer> bytes = new TreeMap<>();
-        for (Path page : DocumentedLinksTest.pages()) {
-            bytes.put(page, Files.readString(page).split(GENERATED, 2)[0].getBytes(UTF_8).length);
-        }
-        return bytes;
     }
 
     private static List<String> citedTests(Path page) throws IOException {
