@@ -15,20 +15,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
-import picocli.CommandLine.ParameterException;
 
 /** The commands in the documentation exist, with their options and values. */
 class DocumentedCommandsTest {
-    private static final Pattern COMMAND = Pattern.compile("^ {4}(?:.*?[ /])?holdfast ([a-z](?:'[^']*'|[^|#>&])*)");
     private static final Pattern NAMED = Pattern.compile("`(?:\\./)?holdfast\\s([a-z-]+)(?:\\s([a-z][a-z-]*))?");
-    private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
-    private static final Pattern OTHER_PROGRAM = Pattern.compile("\\b(helm|docker|kubectl|systemctl|apt)\\b");
 
     private static final Path ROOT = Path.of("..");
     private static final Pattern MAVEN = Pattern.compile("\\./mvnw [^`#\n]+");
@@ -40,28 +33,17 @@ class DocumentedCommandsTest {
 
     @Test
     void shouldKnowEveryDocumentedCommand() throws IOException {
-        SoftAssertions all = new SoftAssertions();
-        int checked = 0;
-        for (Path page : pages()) {
-            for (String line : Files.readAllLines(page)) {
-                Matcher command = COMMAND.matcher(line);
-                if (command.find()
-                        && !line.contains("...")
-                        && !OTHER_PROGRAM.matcher(line).find()) {
-                    checked++;
-                    check(page, words(command.group(1)), all);
-                }
-            }
-        }
-        all.assertAll();
-        assertThat(checked).isGreaterThan(50);
+        List<DocumentedCommand> examples = Manual.CURRENT.commands();
+
+        assertThat(examples).hasSizeGreaterThan(50);
+        assertThat(examples.stream().flatMap(example -> example.problem().stream())).isEmpty();
     }
 
     /** Sentences name commands without their arguments. */
     @Test
     void shouldKnowEveryCommandThatASentenceNames() throws IOException {
         List<String> unknown = new ArrayList<>();
-        for (Path page : pages()) {
+        for (Path page : Manual.CURRENT.pages()) {
             NAMED.matcher(Files.readString(page))
                     .results()
                     .filter(name -> !exists(name.group(1), name.group(2)))
@@ -105,7 +87,7 @@ class DocumentedCommandsTest {
 
     private static List<String> mentions(Pattern pattern) throws IOException {
         List<String> found = new ArrayList<>();
-        for (Path page : pages()) {
+        for (Path page : Manual.CURRENT.pages()) {
             pattern.matcher(Files.readString(page)).results().forEach(one -> found.add(one.group()));
         }
         return found;
@@ -140,30 +122,5 @@ class DocumentedCommandsTest {
                 && (second == null
                         || command.getSubcommands().isEmpty()
                         || command.getSubcommands().containsKey(second));
-    }
-
-    private static List<Path> pages() throws IOException {
-        List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
-        try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
-            docs.filter(page -> page.toString().endsWith(".md")).sorted().forEach(pages::add);
-        }
-        return pages;
-    }
-
-    private static void check(Path page, List<String> words, SoftAssertions all) {
-        try {
-            String[] arguments = words.toArray(String[]::new);
-            Main.commandLine(arguments).parseArgs(arguments);
-        } catch (ParameterException e) {
-            all.fail(page + ": holdfast " + String.join(" ", words) + ": " + e.getMessage());
-        }
-    }
-
-    private static List<String> words(String text) {
-        return WORD.matcher(text)
-                .results()
-                .map(word ->
-                        word.group(1) != null ? word.group(1) : word.group(2) != null ? word.group(2) : word.group(3))
-                .toList();
     }
 }

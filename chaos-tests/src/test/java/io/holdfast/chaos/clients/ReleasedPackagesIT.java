@@ -1,6 +1,7 @@
 package io.holdfast.chaos.clients;
 
 import io.holdfast.chaos.upgrade.Release;
+import io.holdfast.chaos.upgrade.ReleasedFiles;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.testing.HoldfastExtension;
 import java.nio.file.Path;
@@ -13,6 +14,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The packages for Python, Node.js and Go of the latest release produce, read, consume and work on a node of this version. */
 class ReleasedPackagesIT {
+    /** The packages take the libraries and tools of this checkout. Version 0.4 has no generated code in git. */
+    private static final String BUILD = """
+            today=$PWD/../client
+            cd "$1/client"
+            cp -r "$today/go/go.mod" "$today/go/go.sum" "$today/go/holdfastv1" go
+            ln -sfn "$today/node/node_modules" node/node_modules
+            cd node && node build.mjs
+            """;
+
     @RegisterExtension
     static final HoldfastExtension NODE = new HoldfastExtension();
 
@@ -24,7 +34,8 @@ class ReleasedPackagesIT {
         Packages.assumePrograms();
         // Go's cache knows a package by its path, so this folder is the same in each run.
         Path root = Path.of("target", "packages-" + Release.latestCommit());
-        Packages.run(folder, "../deploy/unpack-packages.sh", Release.latestCommit(), root.toString());
+        ReleasedFiles.unpack(root, "client/python", "client/node", "client/go", "proto/src/main/protobuf");
+        Packages.run(folder, "sh", "-ec", BUILD, "sh", root.toString());
         Packages packages = new Packages(root, folder);
         packages.buildGoDriver();
 

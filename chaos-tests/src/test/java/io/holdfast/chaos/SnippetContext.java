@@ -1,4 +1,4 @@
-package io.holdfast.testing;
+package io.holdfast.chaos;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.PreparedOutcome;
@@ -7,7 +7,7 @@ import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ReceivedRecord;
 import java.util.concurrent.CompletableFuture;
 
-/** What the programs in the documentation leave to their reader. {@link SnippetsTest} makes them methods of a subclass. */
+/** What the programs in the documentation leave to their reader. {@link Snippets} makes them methods of a subclass. */
 public abstract class SnippetContext {
     /** Completes when the program has ended or has received a record. */
     final CompletableFuture<Void> outcome = new CompletableFuture<>();
