@@ -46,7 +46,9 @@
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
+    <!-- For Avro, and for the clients of other brokers in tests. -->
+    <jackson2.version>2.23.1</jackson2.version>
     <guava.version>33.8.0-jre</guava.version>
     <!-- The registry uses its parser, which is not a stable API. -->
     <wire.version>7.2.2</wire.version>
@@ -107,7 +109,8 @@
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-bom</artifactId><version>${metrics.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-bom</artifactId><version>${prometheus.version}</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>tools.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson2.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- Selenium and Google's Pub/Sub client ask for different versions. -->
       <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-bom</artifactId><version>1.69.1</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
@@ -188,9 +191,9 @@
         <groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>2.5.0</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
-      <!-- Version 3 needs Jackson 3. Avro and the other libraries use Jackson 2. -->
+      <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>3.2</version></dependency>
       <dependency>
-        <groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>2.0.8</version>
+        <groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>3.0.9</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <!-- Makes certificates. -->
@@ -230,7 +233,7 @@
       <!-- Judges the description of the HTTP API. -->
       <dependency>
         <groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><version>2.1.49</version>
-        <!-- Jackson brings the version that nodes use. -->
+        <!-- Jackson 2 brings a newer one. -->
         <exclusions><exclusion><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>1.5.1</version></dependency>

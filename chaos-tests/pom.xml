@@ -8,7 +8,7 @@
 
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-cli</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId></dependency>
     <dependency><groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId></dependency>
     <dependency><groupId>de.erichseifert.vectorgraphics2d</groupId><artifactId>VectorGraphics2D</artifactId><scope>runtime</scope></dependency>
@@ -31,6 +31,8 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-haproxy</artifactId><optional>true</optional></dependency>
     <dependency><groupId>com.fasterxml.jackson.module</groupId><artifactId>jackson-module-parameter-names</artifactId><optional>true</optional></dependency>
     <dependency><groupId>com.fasterxml.jackson.datatype</groupId><artifactId>jackson-datatype-jdk8</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>com.fasterxml.jackson.datatype</groupId><artifactId>jackson-datatype-jsr310</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><optional>true</optional></dependency>
     <!-- RocketMQ's client. Optional, which keeps it out of the archive. Testcontainers brings its commons-lang3 and commons-codec. -->
     <dependency><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-client</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-remoting</artifactId><optional>true</optional></dependency>

@@ -5,8 +5,6 @@ import static io.holdfast.chaos.RunningCluster.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.net.HostAndPort;
 import com.rabbitmq.client.Channel;
 import io.holdfast.client.Permission;
@@ -23,6 +21,8 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Who may see and close connections, in the node's API and in RabbitMQ's. */
 @Timeout(120)
@@ -106,7 +106,7 @@ class ConnectionAccessIT extends HealthyCluster {
                     .readTree(call("watcher", "GET", "/api/connections").body())
                     .get(0);
             String connection =
-                    "/api/connections/" + URLEncoder.encode(listed.path("name").asText(), UTF_8);
+                    "/api/connections/" + URLEncoder.encode(listed.path("name").asString(), UTF_8);
 
             assertThat(listed.toString()).contains("\"user\":\"boss\"", "\"ssl\":true");
             for (String path :

@@ -3,8 +3,6 @@ package io.holdfast.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.client.Position;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +22,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Debezium copies the changes of a PostgreSQL database, as an embedded engine and on workers of Kafka Connect. Its offsets are in a topic. */
 class DebeziumIT extends KafkaCluster {
@@ -99,7 +99,7 @@ class DebeziumIT extends KafkaCluster {
                     .toList());
             awaitChanges(workers, consumer, tables.size());
             List<JsonNode> tasks = List.of(workers.task("north"), workers.task("south"));
-            assertThat(tasks).extracting(task -> task.path("state").asText()).containsOnly("RUNNING");
+            assertThat(tasks).extracting(task -> task.path("state").asString()).containsOnly("RUNNING");
             assertThat(tasks).extracting(task -> task.path("worker_id")).doesNotHaveDuplicates();
             long states = taskStates();
 
@@ -184,16 +184,12 @@ class DebeziumIT extends KafkaCluster {
                 .forEach(record -> changes.add(
                         record.value() == null
                                 ? "tombstone"
-                                : payload(record.value()).path("op").asText() + " "
+                                : payload(record.value()).path("op").asString() + " "
                                         + payload(record.key()).path("id")));
         return changes;
     }
 
     private static JsonNode payload(String json) {
-        try {
-            return new ObjectMapper().readTree(json).path("payload");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new ObjectMapper().readTree(json).path("payload");
     }
 }

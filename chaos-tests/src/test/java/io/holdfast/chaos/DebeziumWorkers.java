@@ -1,13 +1,13 @@
 package io.holdfast.chaos;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.DocumentedShell.Job;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Workers of Kafka Connect that write exactly once, with Debezium's connector for PostgreSQL. Their timeouts are the defaults. */
 final class DebeziumWorkers implements AutoCloseable {

@@ -8,7 +8,6 @@ import static io.holdfast.chaos.RunningCluster.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.rabbitmq.client.Channel;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import tools.jackson.databind.JsonNode;
 
 /** How namespaces, exchanges, queues and bindings begin and end, over HTTP and AMQP, on different nodes. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -58,11 +58,11 @@ class DeclarationsIT extends AmqpCluster {
     }
 
     private static List<String> names(String what) {
-        return list(what, "namespace=/").findValuesAsText("name");
+        return list(what, "namespace=/").findValuesAsString("name");
     }
 
     private static List<String> topics() {
-        return list("topics", "").findValuesAsText("name");
+        return list("topics", "").findValuesAsString("name");
     }
 
     private static void awaitGone(String queue) {
@@ -81,7 +81,7 @@ class DeclarationsIT extends AmqpCluster {
         post("/v1/exchanges", "{'exchange': {'namespace': 'shop/eu', 'name': 'events', 'type': 'headers'}}");
         String declaration = "{'declaration': {'namespace': 'shop/eu', 'name': 'a b', 'durable': true,"
                 + " 'arguments': {'x-max-length': 5, 'x-overflow': 'reject-publish'}}}";
-        String topic = post("/v1/queues", declaration).at("/queue/logged/topic").asText();
+        String topic = post("/v1/queues", declaration).at("/queue/logged/topic").asString();
         post(
                 "/v1/bindings",
                 "{'namespace': 'shop/eu', 'source': 'events', 'queue': 'a b', 'arguments': {'paid': false}}");
@@ -94,12 +94,12 @@ class DeclarationsIT extends AmqpCluster {
         assertThat(published.get("routed").asBoolean()).isTrue();
         assertThat(post("/v1/queues", declaration)
                         .at("/queue/declaration/arguments/x-overflow/text")
-                        .asText())
+                        .asString())
                 .isEqualTo("reject-publish");
         assertThat(http.send("DELETE", 2, queue + "&ifEmpty=true", "", "")
                         .json()
                         .get("reason")
-                        .asText())
+                        .asString())
                 .isEqualTo("IN_USE");
         assertThat(post("/v1/queues/a%20b:purge", "{'namespace': 'shop/eu'}")
                         .get("purged")
@@ -110,7 +110,7 @@ class DeclarationsIT extends AmqpCluster {
         ok(http.send("DELETE", 3, "/v1/namespaces/shop%2Feu", "", ""));
 
         assertThat(topics()).doesNotContain(topic);
-        assertThat(http.get(3, queue).json().get("reason").asText()).isEqualTo("NAMESPACE_NOT_FOUND");
+        assertThat(http.get(3, queue).json().get("reason").asString()).isEqualTo("NAMESPACE_NOT_FOUND");
     }
 
     @Test
@@ -131,14 +131,14 @@ class DeclarationsIT extends AmqpCluster {
             do {
                 JsonNode page = list(what, "pageSize=2&pageToken=" + token);
                 page.get(what).forEach(paged::add);
-                token = page.get("nextPageToken").asText();
+                token = page.get("nextPageToken").asString();
             } while (!token.isEmpty());
             assertThat(paged)
                     .doesNotHaveDuplicates()
-                    .filteredOn(row -> row.get("namespace").asText().startsWith("pages-"))
+                    .filteredOn(row -> row.get("namespace").asString().startsWith("pages-"))
                     .hasSize(what.equals("bindings") ? 6 : 10);
         }
-        assertThat(list("namespaces", "").get("names")).map(JsonNode::asText).contains("/", "pages-1", "pages-2");
+        assertThat(list("namespaces", "").get("names")).map(JsonNode::asString).contains("/", "pages-1", "pages-2");
         assertThat(http.get(1, "/v1/bindings?pageToken=x").status()).isEqualTo(400);
     }
 
@@ -168,7 +168,7 @@ class DeclarationsIT extends AmqpCluster {
                 .isEqualTo("earlier");
         channel.queueDelete("existing");
         assertThat(topics()).contains("existing");
-        assertThat(list("queueGroups", "").findValuesAsText("topic")).doesNotContain("existing");
+        assertThat(list("queueGroups", "").findValuesAsString("topic")).doesNotContain("existing");
     }
 
     @Test

@@ -2,9 +2,6 @@ package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.QueueGroupConfig;
@@ -25,6 +22,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** The files in deploy/ use only settings and metrics that the node has. */
 class DeployIT {
@@ -46,9 +46,9 @@ class DeployIT {
                 if (entry.getKey().equals("<<")) {
                     value.properties()
                             .forEach(merged -> environment.put(
-                                    merged.getKey(), merged.getValue().asText()));
+                                    merged.getKey(), merged.getValue().asString()));
                 } else {
-                    environment.put(entry.getKey(), value.asText());
+                    environment.put(entry.getKey(), value.asString());
                 }
             });
             cluster(environment);
@@ -90,11 +90,11 @@ class DeployIT {
             Map<String, String> environment = new HashMap<>();
             service.get("environment")
                     .properties()
-                    .forEach(one -> environment.put(one.getKey(), one.getValue().asText()));
+                    .forEach(one -> environment.put(one.getKey(), one.getValue().asString()));
             NodeConfig config = ConfigSource.load(null, environment, List.of());
 
             assertThat(service.get("ports"))
-                    .extracting(JsonNode::asText)
+                    .extracting(JsonNode::asString)
                     .containsExactlyElementsOf(ports.apply(config));
         }
     }
@@ -106,7 +106,7 @@ class DeployIT {
                 .get("x-cluster")
                 .properties()
                 .forEach(setting -> environment.putIfAbsent(
-                        setting.getKey(), setting.getValue().asText()));
+                        setting.getKey(), setting.getValue().asString()));
     }
 
     @Test
@@ -135,13 +135,13 @@ class DeployIT {
         dashboard
                 .get("panels")
                 .forEach(panel -> panel.get("targets")
-                        .forEach(target -> expressions.add(target.get("expr").asText())));
+                        .forEach(target -> expressions.add(target.get("expr").asString())));
         JsonNode alerts = new YAMLMapper()
                 .readTree(DEPLOY.resolve("monitoring/alerts.yaml").toFile());
         alerts.get("groups")
                 .get(0)
                 .get("rules")
-                .forEach(rule -> expressions.add(rule.get("expr").asText()));
+                .forEach(rule -> expressions.add(rule.get("expr").asString()));
         for (String expression : expressions) {
             Matcher names = FIGURE.matcher(expression);
             while (names.find()) {

@@ -3,8 +3,6 @@ package io.holdfast.chaos;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.holdfast.cli.local.LocalGateway;
 import io.holdfast.node.config.Setting;
 import java.io.IOException;
@@ -19,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Each protocol with a port of its own is in all ways to run a cluster. {@link HelmChartTest} checks the chart's Service. */
 class DeployedProtocolsTest {
@@ -39,7 +39,7 @@ class DeployedProtocolsTest {
                                     .path(setting.environmentName())
                                     .asInt()
                             == local.port(7400)) {
-                        service.path("ports").forEach(port -> published.add(port.asText()));
+                        service.path("ports").forEach(port -> published.add(port.asString()));
                     }
                 }
             }

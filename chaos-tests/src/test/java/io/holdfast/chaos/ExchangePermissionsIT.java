@@ -57,7 +57,7 @@ class ExchangePermissionsIT extends HealthyCluster {
         for (String permission : permissions) {
             HttpCaller.Answer refused = post(user, path, json);
             assertThat(refused.status()).as(refused.response().body()).isEqualTo(403);
-            assertThat(refused.json().get("detail").asText().replace("'", "")).endsWith("may not " + permission);
+            assertThat(refused.json().get("detail").asString().replace("'", "")).endsWith("may not " + permission);
             grant(permission);
         }
         HttpCaller.Answer answer = post(user, path, json);
@@ -207,7 +207,7 @@ class ExchangePermissionsIT extends HealthyCluster {
         grant("describe topic _ns.shop.*");
 
         for (String list : List.of("exchanges", "queues", "bindings")) {
-            assertThat(user.get(1, "/v1/" + list).json().findValuesAsText("namespace"))
+            assertThat(user.get(1, "/v1/" + list).json().findValuesAsString("namespace"))
                     .containsOnly("shop");
         }
         assertThat(user.get(1, "/v1/namespaces").json().get("names")).hasToString("[\"shop\"]");

@@ -3,8 +3,6 @@ package io.holdfast.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import com.marcnuri.helm.TemplateCommand;
@@ -20,6 +18,8 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** The chart, linted and rendered by Helm itself. */
 class HelmChartTest {
@@ -42,8 +42,8 @@ class HelmChartTest {
 
     private static JsonNode only(List<JsonNode> all, String kind, String name) {
         List<JsonNode> found = all.stream()
-                .filter(one -> one.get("kind").asText().equals(kind)
-                        && one.at("/metadata/name").asText().equals(name))
+                .filter(one -> one.get("kind").asString().equals(kind)
+                        && one.at("/metadata/name").asString().equals(name))
                 .toList();
         assertThat(found).as("%s %s", kind, name).hasSize(1);
         return found.get(0);
@@ -58,7 +58,7 @@ class HelmChartTest {
         Map<String, String> environment = new HashMap<>();
         for (JsonNode one : container.get("env")) {
             if (one.has("value")) {
-                environment.put(one.get("name").asText(), one.get("value").asText());
+                environment.put(one.get("name").asString(), one.get("value").asString());
             }
         }
         environment.put("HOLDFAST_NODE_ID", Integer.toString(pod + 1));
@@ -76,7 +76,7 @@ class HelmChartTest {
     @Test
     void eachPodIsANodeThatTheOthersFind() throws Exception {
         JsonNode container = container(render(Map.of()));
-        assertThat(container.at("/args/0").asText())
+        assertThat(container.at("/args/0").asString())
                 .contains("export HOLDFAST_NODE_ID=$(( ${POD_NAME##*-} + 1 ))")
                 .contains("export HOLDFAST_NODE_HOST=$POD_NAME.log-nodes.prod.svc");
         for (int pod = 0; pod < 3; pod++) {
@@ -122,11 +122,11 @@ class HelmChartTest {
             values.put("settings." + gateway.environmentName(), port);
             ports.add(port);
         }
-        assertThat(only(render(values), "Service", "log").findValuesAsText("port"))
+        assertThat(only(render(values), "Service", "log").findValuesAsString("port"))
                 .containsExactlyInAnyOrderElementsOf(ports);
 
         values.replaceAll((setting, port) -> 0);
-        assertThat(only(render(values), "Service", "log").findValuesAsText("port"))
+        assertThat(only(render(values), "Service", "log").findValuesAsString("port"))
                 .containsExactly("7400", "7402");
     }
 
@@ -139,7 +139,8 @@ class HelmChartTest {
                 .isTrue();
         JsonNode preferred = only(render(Map.of("antiAffinity", "preferred")), "StatefulSet", "log")
                 .at(affinity);
-        assertThat(preferred.fieldNames().next()).isEqualTo("preferredDuringSchedulingIgnoredDuringExecution");
+        assertThat(preferred.propertyNames().iterator().next())
+                .isEqualTo("preferredDuringSchedulingIgnoredDuringExecution");
     }
 
     /** Health is asked where the node answers, and a node that is asked to end has time to hand over. */
@@ -152,11 +153,11 @@ class HelmChartTest {
         container
                 .get("ports")
                 .forEach(port -> ports.put(
-                        port.get("name").asText(), port.get("containerPort").asInt()));
+                        port.get("name").asString(), port.get("containerPort").asInt()));
         assertThat(ports).containsEntry("http", config.httpPort()).containsEntry("api", config.apiPort());
-        assertThat(container.at("/startupProbe/httpGet/path").asText()).isEqualTo("/health/live");
-        assertThat(container.at("/livenessProbe/httpGet/path").asText()).isEqualTo("/health/live");
-        assertThat(container.at("/readinessProbe/httpGet/path").asText()).isEqualTo("/health/ready");
+        assertThat(container.at("/startupProbe/httpGet/path").asString()).isEqualTo("/health/live");
+        assertThat(container.at("/livenessProbe/httpGet/path").asString()).isEqualTo("/health/live");
+        assertThat(container.at("/readinessProbe/httpGet/path").asString()).isEqualTo("/health/ready");
         assertThat(only(all, "StatefulSet", "log")
                         .at("/spec/template/spec/terminationGracePeriodSeconds")
                         .asInt())
@@ -168,7 +169,7 @@ class HelmChartTest {
         List<JsonNode> all = render(Map.of(), VALUES);
 
         assertThat(all.toString()).doesNotContain("e+0", "e+1", "<nil>");
-        assertThat(container(all).get("image").asText()).endsWith(":20260301");
+        assertThat(container(all).get("image").asString()).endsWith(":20260301");
         assertThat(configOf(container(all), 0).values())
                 .containsEntry(Setting.LIMITS_BATCH_SIZE, "4194304")
                 .containsEntry(Setting.KAFKA_CREATE_TOPICS, "false");
@@ -184,8 +185,8 @@ class HelmChartTest {
                         "9@old:7403"),
                 VALUES));
 
-        assertThat(container.get("env").findValuesAsText("name")).doesNotHaveDuplicates();
-        assertThat(container.get("env").findValuesAsText("value")).contains("-Xmx512m -XX:MaxDirectMemorySize=1g");
+        assertThat(container.get("env").findValuesAsString("name")).doesNotHaveDuplicates();
+        assertThat(container.get("env").findValuesAsString("value")).contains("-Xmx512m -XX:MaxDirectMemorySize=1g");
         assertThat(configOf(container, 0).httpHosts()).contains("log.prod", "console.example.com", "log.example.com");
         assertThat(configOf(container, 0).initialNodes()).containsOnlyKeys(9);
     }
@@ -195,7 +196,7 @@ class HelmChartTest {
         List<JsonNode> all = render(Map.of(), VALUES);
 
         assertThat(all.toString()).doesNotContain("7400", "7402", "7403");
-        assertThat(only(all, "Service", "log").findValuesAsText("port")).containsExactly("9000", "8080", "9092");
+        assertThat(only(all, "Service", "log").findValuesAsString("port")).containsExactly("9000", "8080", "9092");
     }
 
     @Test
@@ -223,11 +224,12 @@ class HelmChartTest {
                         .readTree(CHART.resolveSibling("recover-pod.yaml").toFile())
                         .get("spec"))) {
             assertThat(pod.at("/securityContext/runAsNonRoot").asBoolean()).isTrue();
-            assertThat(pod.at("/securityContext/seccompProfile/type").asText()).isEqualTo("RuntimeDefault");
+            assertThat(pod.at("/securityContext/seccompProfile/type").asString())
+                    .isEqualTo("RuntimeDefault");
             JsonNode container = pod.at("/containers/0/securityContext");
             assertThat(container.path("allowPrivilegeEscalation").asBoolean(true))
                     .isFalse();
-            assertThat(container.at("/capabilities/drop/0").asText()).isEqualTo("ALL");
+            assertThat(container.at("/capabilities/drop/0").asString()).isEqualTo("ALL");
         }
     }
 
@@ -252,11 +254,11 @@ class HelmChartTest {
                 "storage.className", "fast",
                 "storage.size", "100Gi"));
         assertThat(StreamSupport.stream(container(all).get("env").spliterator(), false)
-                        .filter(one -> one.get("name").asText().endsWith("TIMEOUT_MIN"))
-                        .map(one -> one.get("value").asText()))
+                        .filter(one -> one.get("name").asString().endsWith("TIMEOUT_MIN"))
+                        .map(one -> one.get("value").asString()))
                 .containsExactly("3s");
         JsonNode claim = only(all, "StatefulSet", "log").at("/spec/volumeClaimTemplates/0/spec");
-        assertThat(claim.get("storageClassName").asText()).isEqualTo("fast");
-        assertThat(claim.at("/resources/requests/storage").asText()).isEqualTo("100Gi");
+        assertThat(claim.get("storageClassName").asString()).isEqualTo("fast");
+        assertThat(claim.at("/resources/requests/storage").asString()).isEqualTo("100Gi");
     }
 }

@@ -1,9 +1,8 @@
 package io.holdfast.chaos;
 
+import tools.jackson.core.JacksonException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -27,6 +26,8 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Sends HTTP requests to the nodes of a cluster, as curl would. */
 final class HttpCaller {
@@ -105,8 +106,7 @@ final class HttpCaller {
         JsonNode json() {
             try {
                 return JSON.readTree(response.body());
-            } catch (IOException e) {
-                throw new UncheckedIOException(response.body(), e);
+            } catch (JacksonException e) { throw new IllegalStateException(response.body(), e);
             }
         }
 

@@ -38,7 +38,7 @@ class HttpFollowIT {
             TreeMap<Integer, List<String>> values = new TreeMap<>();
             for (Event event : events) {
                 values.computeIfAbsent(event.data().get("partition").asInt(), partition -> new ArrayList<>())
-                        .add(event.data().at("/record/value").asText());
+                        .add(event.data().at("/record/value").asString());
             }
             assertThat(values).hasSize(PARTITIONS);
             values.forEach((partition, found) -> assertThat(found)

@@ -2,7 +2,6 @@ package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.HttpCaller.Answer;
 import io.holdfast.chaos.HttpCaller.Event;
 import io.holdfast.chaos.HttpCaller.Events;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** What people do with curl. */
 @Tag("smoke")
@@ -42,13 +42,13 @@ class HttpIT extends HealthyCluster {
     void shouldPublishReadLeaseAndSettle() {
         ok(http.post(1, "/v1/topics", "{\"name\":\"jobs\",\"config\":{\"partitions\":2}}"));
         JsonNode stored = ok(http.send("POST", 2, "/v1/topics/jobs/partitions/1/records?key=a", "text/plain", "hello"));
-        assertThat(stored.at("/results/0/offset").asText()).isEqualTo("0");
+        assertThat(stored.at("/results/0/offset").asString()).isEqualTo("0");
         ok(http.post(3, "/v1/topics/jobs/partitions/1/records", "{\"records\":[{\"value\":{\"id\":7}}]}"));
 
         for (int node = 1; node <= 3; node++) {
             JsonNode read = ok(http.get(node, "/v1/topics/jobs/partitions/1/records?start=earliest&format=json"));
-            assertThat(read.at("/records/0/record/key").asText()).isEqualTo("a");
-            assertThat(read.at("/records/0/record/value").asText()).isEqualTo("hello");
+            assertThat(read.at("/records/0/record/key").asString()).isEqualTo("a");
+            assertThat(read.at("/records/0/record/value").asString()).isEqualTo("hello");
             assertThat(read.at("/records/1/record/value/id").asInt()).isEqualTo(7);
         }
 
@@ -56,17 +56,17 @@ class HttpIT extends HealthyCluster {
                 1,
                 "/v1/topics/jobs/queueGroups/mail:poll",
                 "{\"member\":\"me\",\"recordsMax\":2,\"createWith\":{},\"wait\":\"60s\"}"));
-        assertThat(polled.at("/deliveries/0/record/record/value").asText()).isEqualTo("hello");
+        assertThat(polled.at("/deliveries/0/record/record/value").asString()).isEqualTo("hello");
         String settlement =
-                "{\"leaseToken\":\"" + polled.at("/deliveries/0/leaseToken").asText() + "\",\"outcome\":\"ACCEPT\"}";
+                "{\"leaseToken\":\"" + polled.at("/deliveries/0/leaseToken").asString() + "\",\"outcome\":\"ACCEPT\"}";
         JsonNode settled =
                 ok(http.post(2, "/v1/topics/jobs/queueGroups/mail:settle", "{\"settlements\":[" + settlement + "]}"));
         assertThat(settled.at("/results/0").has("error")).isFalse();
         JsonNode explained = ok(http.get(3, "/v1/topics/jobs/partitions/1/records/0:explain?group=mail"));
-        assertThat(explained.get("phase").asText()).isEqualTo("SETTLED");
+        assertThat(explained.get("phase").asString()).isEqualTo("SETTLED");
 
         JsonNode changed = ok(http.send("PATCH", 1, "/v1/topics/jobs", "application/json", "{\"retainFor\":\"60s\"}"));
-        assertThat(changed.at("/topic/config/retainFor").asText()).isEqualTo("60s");
+        assertThat(changed.at("/topic/config/retainFor").asString()).isEqualTo("60s");
         ok(http.send("DELETE", 1, "/v1/topics/jobs", "", ""));
         cluster.await(
                 "the deletion",
@@ -105,8 +105,8 @@ class HttpIT extends HealthyCluster {
         Answer answer = last.get();
         assertThat(answer.status()).as(answer.response().body()).isEqualTo(status);
         assertThat(answer.header("Content-Type")).isEqualTo("application/problem+json");
-        assertThat(answer.json().get("reason").asText()).isEqualTo(reason);
-        assertThat(answer.json().get("outcome").asText()).isEqualTo("NOT_APPLIED");
+        assertThat(answer.json().get("reason").asString()).isEqualTo(reason);
+        assertThat(answer.json().get("outcome").asString()).isEqualTo("NOT_APPLIED");
     }
 
     @Test
@@ -140,7 +140,7 @@ class HttpIT extends HealthyCluster {
         ok(http.post(1, "/v1/topics", "{\"name\":\"event-two\"}"));
         try (Events events = http.with("Last-Event-ID", last).follow(3, "/v1/cluster/events")) {
             Event next = events.next();
-            assertThat(next.data().get("text").asText()).contains("event-two");
+            assertThat(next.data().get("text").asString()).contains("event-two");
         }
     }
 
@@ -164,7 +164,7 @@ class HttpIT extends HealthyCluster {
                     i++;
                     partitions.add(event.data().get("partition").asInt());
                     int value = event.data().at("/record/value").asInt();
-                    assertThat(last.put(event.data().at("/record/key").asText(), value))
+                    assertThat(last.put(event.data().at("/record/key").asString(), value))
                             .isEqualTo(value < KEYS ? null : (Integer) (value - KEYS));
                 }
             }
@@ -182,7 +182,7 @@ class HttpIT extends HealthyCluster {
     private static Event find(Events events, String text) throws IOException {
         while (true) {
             Event event = events.next();
-            if (event.data().get("text").asText().contains(text)) {
+            if (event.data().get("text").asString().contains(text)) {
                 return event;
             }
         }

@@ -46,7 +46,7 @@ class HttpSecurityIT extends HealthyCluster {
         assertThat(http.with("Sec-Fetch-Mode", "cors").get(1, "/v1/topics").header("WWW-Authenticate"))
                 .isEmpty();
         assertThat(http.get(1, "/v1/session").json().get("secured").asBoolean()).isTrue();
-        assertThat(http.get(1, "/v1/session").json().get("user").asText()).isEmpty();
+        assertThat(http.get(1, "/v1/session").json().get("user").asString()).isEmpty();
         assertThat(http.with("Authorization", "Bearer session.x.y.z")
                         .get(1, "/v1/topics")
                         .status())
@@ -63,7 +63,8 @@ class HttpSecurityIT extends HealthyCluster {
         HttpCaller ann = logIn("{\"user\":\"ann\",\"password\":\"" + PASSWORD + "\"}");
 
         for (int node = 1; node <= 3; node++) {
-            assertThat(ann.get(node, "/v1/session").json().get("user").asText()).isEqualTo("ann");
+            assertThat(ann.get(node, "/v1/session").json().get("user").asString())
+                    .isEqualTo("ann");
             assertThat(ann.get(node, "/v1/topics").json().get("topics")).isEmpty();
             assertThat(ann.get(node, "/v1/topics/orders").status()).isEqualTo(403);
         }
@@ -92,7 +93,7 @@ class HttpSecurityIT extends HealthyCluster {
                 "the user",
                 RunningCluster.PATIENCE,
                 () -> auditor.get(2, "/v1/topics/orders").status() == 200);
-        assertThat(auditor.get(2, "/v1/session").json().get("user").asText()).isEqualTo("auditor");
+        assertThat(auditor.get(2, "/v1/session").json().get("user").asString()).isEqualTo("auditor");
     }
 
     @Test
@@ -132,7 +133,7 @@ class HttpSecurityIT extends HealthyCluster {
             client.security().deleteUser("leaver");
             Event last = events.next();
             assertThat(last.name()).isEqualTo("problem");
-            assertThat(last.data().get("reason").asText()).isEqualTo("UNAUTHENTICATED");
+            assertThat(last.data().get("reason").asString()).isEqualTo("UNAUTHENTICATED");
             assertThatThrownBy(events::next).isInstanceOf(IOException.class);
         }
     }

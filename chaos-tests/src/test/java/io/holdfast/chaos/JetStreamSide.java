@@ -4,8 +4,6 @@ import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Lists;
 import io.nats.client.Connection;
 import io.nats.client.Message;
@@ -16,6 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Runs the steps of a {@link JetStreamProgram} on one server. Each returns what a client sees, without times and the texts of errors. */
 final class JetStreamSide {
@@ -124,7 +124,7 @@ final class JetStreamSide {
     String events(String subjects) throws Exception {
         for (Message event; (event = events.nextMessage(null)) != null; ) {
             JsonNode json = JSON.readTree(event.getData());
-            if (json.path("stream").asText().equals(user.stream())
+            if (json.path("stream").asString().equals(user.stream())
                     && event.getSubject().matches(subjects)) {
                 seenEvents.add(event.getSubject() + " "
                         + show(json, "type action consumer stream_seq consumer_seq deliveries"));

@@ -4,9 +4,6 @@ import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamOptions;
@@ -20,12 +17,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Calls JetStream's API for one stream, whose subjects begin with its name. JSON may have single quotes and bare names. */
 record JetStreamUser(Connection connection, String stream) {
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(
-                    JsonReadFeature.ALLOW_UNQUOTED_FIELD_NAMES,
+                    JsonReadFeature.ALLOW_UNQUOTED_PROPERTY_NAMES,
                     JsonReadFeature.ALLOW_SINGLE_QUOTES,
                     JsonReadFeature.ALLOW_TRAILING_COMMA)
             .build();
@@ -39,8 +39,7 @@ record JetStreamUser(Connection connection, String stream) {
             return JSON.readTree(connection
                     .request("$JS.API." + call.replace("@", stream), fields.isEmpty() ? null : body, PATIENCE)
                     .getData());
-        } catch (IOException | InterruptedException e) {
-            throw new IllegalStateException(e);
+        } catch (InterruptedException e) { throw new IllegalStateException(e);
         }
     }
 

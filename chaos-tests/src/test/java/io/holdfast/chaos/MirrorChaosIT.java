@@ -4,8 +4,6 @@ import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.BiMap;
 import com.google.common.collect.HashBiMap;
 import com.google.common.collect.Iterables;
@@ -37,6 +35,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Two sites of three nodes each, under load: kills, a cut link, and both kinds of promotion with their ways back. */
 @Timeout(1200)
@@ -219,7 +219,7 @@ class MirrorChaosIT {
         ObjectMapper json = new ObjectMapper();
         for (String line : Iterables.concat(log, saved)) {
             JsonNode record = json.readTree(line);
-            assertThat(places.put(record.get("value").asText(), record.get("partition") + "@" + record.get("offset")))
+            assertThat(places.put(record.get("value").asString(), record.get("partition") + "@" + record.get("offset")))
                     .as("an earlier copy")
                     .isNull();
         }

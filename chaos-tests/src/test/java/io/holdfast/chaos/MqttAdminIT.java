@@ -4,8 +4,6 @@ import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.SessionDescription;
 import io.holdfast.client.SessionFilter;
@@ -26,6 +24,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Sessions and retained messages in commands, backups and the manual. */
 class MqttAdminIT extends HealthyCluster {
@@ -158,8 +158,8 @@ class MqttAdminIT extends HealthyCluster {
                 .contains("it expires at", "would delete")
                 .doesNotContain(TURN);
         JsonNode described = new ObjectMapper().readTree(run(0, "session", "describe", id, "-o", "json"));
-        assertThat(described.get("clientId").asText()).isEqualTo(id);
-        assertThat(described.at("/positions/0/topic").asText()).isEqualTo("holdfast-mqtt");
+        assertThat(described.get("clientId").asString()).isEqualTo(id);
+        assertThat(described.at("/positions/0/topic").asString()).isEqualTo("holdfast-mqtt");
         assertThat(described.at("/positions/0/end").asLong())
                 .isGreaterThan(described.at("/positions/0/offset").asLong());
 
@@ -181,8 +181,8 @@ class MqttAdminIT extends HealthyCluster {
                 .containsPattern("doors.v1%2E2.\\\\u202e +\\S+ +1008 +open")
                 .doesNotContain(TURN, "\u001b");
         JsonNode whole = new ObjectMapper().readTree(run(0, "retained", "list", "doors.*.*", "-o", "json"));
-        assertThat(whole.get("value").asText()).isEqualTo(text);
-        assertThat(whole.get("path").asText()).isEqualTo("doors/v1.2/" + TURN);
+        assertThat(whole.get("value").asString()).isEqualTo(text);
+        assertThat(whole.get("path").asString()).isEqualTo("doors/v1.2/" + TURN);
 
         assertThat(run(0, "retained", "delete", "doors.2")).startsWith("deleted 1 ");
         run(1, "retained", "delete", "doors.2");

@@ -3,7 +3,6 @@ package io.holdfast.chaos;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
 import com.google.common.net.HostAndPort;
 import java.io.BufferedInputStream;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import tools.jackson.databind.ObjectMapper;
 
 /** A connection that sends bytes to a server of NATS, and describes the answers without the parts that differ from run to run. */
 final class NatsWire implements AutoCloseable {

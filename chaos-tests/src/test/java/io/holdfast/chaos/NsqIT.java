@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Maps;
 import io.holdfast.chaos.workload.NsqSocket;
 import io.holdfast.chaos.workload.NsqSocket.Frame;
@@ -39,6 +37,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Clients of NSQ with connections to different nodes. */
 @Tag("smoke")
@@ -114,8 +114,7 @@ class NsqIT {
     void shouldAnswerIdentifyWithAllFieldsOfNsqd() throws IOException {
         String answer = connect(1).ask("IDENTIFY\n" + sized("{\"feature_negotiation\":true}"));
 
-        assertThat(new ObjectMapper().readTree(answer).fieldNames())
-                .toIterable()
+        assertThat(new ObjectMapper().readTree(answer).propertyNames())
                 .containsExactlyInAnyOrder(
                         ("max_rdy_count version max_msg_timeout msg_timeout tls_v1 deflate deflate_level"
                                         + " max_deflate_level snappy sample_rate auth_required output_buffer_size output_buffer_timeout")
@@ -271,12 +270,7 @@ class NsqIT {
     }
 
     private static JsonNode stats(int node, String query) {
-        try {
-            return new ObjectMapper()
-                    .readTree(http(node, "/stats?format=json&" + query, null).substring("200 ".length()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new ObjectMapper().readTree(http(node, "/stats?format=json&" + query, null).substring("200 ".length()));
     }
 
     @Test

@@ -5,8 +5,6 @@ import static io.holdfast.chaos.PubSubProject.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.pubsub.v1.PushConfig;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
@@ -21,6 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Push subscriptions. The endpoint refuses its first request. */
 class PubSubPushIT extends PubSubCluster {
@@ -67,11 +67,12 @@ class PubSubPushIT extends PubSubCluster {
         for (Request request : requests) {
             JsonNode body = new ObjectMapper().readTree(request.body());
             assertThat(request.headers().getFirst("Content-Type")).startsWith("application/json");
-            assertThat(body.path("subscription").asText()).isEqualTo(subscription);
+            assertThat(body.path("subscription").asString()).isEqualTo(subscription);
             assertThat(Stream.of("data", "attributes/kind", "orderingKey", "messageId", "message_id"))
-                    .map(field -> body.at("/message/" + field).textValue())
+                    .map(field -> body.at("/message/" + field).stringValue())
                     .containsExactly("YQ==", "order", "key", id, id);
-            assertThat(Instant.parse(body.at("/message/publishTime").asText())).isAfter(Instant.EPOCH);
+            assertThat(Instant.parse(body.at("/message/publishTime").asString()))
+                    .isAfter(Instant.EPOCH);
         }
     }
 

@@ -8,7 +8,6 @@ import static io.holdfast.chaos.RunningCluster.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.ByteString;
 import com.google.pubsub.v1.PubsubMessage;
@@ -26,6 +25,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** Topics and subscriptions as Google's client, the REST form, the command line and Kafka's clients see them. */
 class PubSubResourcesIT extends PubSubCluster {
@@ -81,8 +81,8 @@ class PubSubResourcesIT extends PubSubCluster {
                 post(200, subscription + ":pull", "{'maxMessages': 5}").at("/receivedMessages/0");
 
         assertThat(Stream.of("data", "attributes/kind", "messageId"))
-                .map(field -> pulled.at("/message/" + field).textValue())
-                .containsExactly("/wA=", "order", ids.at("/messageIds/0").asText());
+                .map(field -> pulled.at("/message/" + field).stringValue())
+                .containsExactly("/wA=", "order", ids.at("/messageIds/0").asString());
         String ackIds = "'ackIds': [" + pulled.get("ackId") + "]";
         assertThat(post(200, subscription + ":acknowledge", "{" + ackIds + "}")).isEmpty();
         post(200, subscription + ":modifyAckDeadline", "{" + ackIds + ", 'ackDeadlineSeconds': 0}");
@@ -90,7 +90,7 @@ class PubSubResourcesIT extends PubSubCluster {
                 .isEmpty();
         assertThat(post(400, topic + ":publish", "{'messages': [{}]}")
                         .at("/error/status")
-                        .asText())
+                        .asString())
                 .isEqualTo("INVALID_ARGUMENT");
     }
 

@@ -1,10 +1,8 @@
 package io.holdfast.chaos;
 
+import tools.jackson.core.JacksonException;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -13,6 +11,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Sends requests to the REST API of the schema registry. In all texts, an apostrophe stands for a quotation mark. */
 public final class RegistryCaller {
@@ -83,14 +84,13 @@ public final class RegistryCaller {
                 .as("%s: %s", request, error)
                 .isEqualTo(code);
         assertThat(Integer.toString(code)).startsWith(Integer.toString(response.statusCode()));
-        return error.required("message").asText();
+        return error.required("message").asString();
     }
 
     private static JsonNode parse(String json) {
         try {
             return JSON.readTree(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(json, e);
+        } catch (JacksonException e) { throw new IllegalStateException(json, e);
         }
     }
 }

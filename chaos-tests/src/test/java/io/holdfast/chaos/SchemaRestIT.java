@@ -3,7 +3,6 @@ package io.holdfast.chaos;
 import static io.holdfast.chaos.RegistryCaller.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import io.holdfast.testing.EmbeddedNode;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The REST API of the schema registry. A comment such as karapace#89 names a report by a user of another registry. */
 class SchemaRestIT {
@@ -75,7 +75,7 @@ class SchemaRestIT {
         int id = rest.register("notes", text);
         String serialized = rest.ok("GET /subjects/notes/versions/latest?format=serialized", "")
                 .path("schema")
-                .asText();
+                .asString();
         String stored = rest.send("GET /subjects/notes/versions/1/schema", "").body();
 
         assertThat(FileDescriptorProto.parseFrom(Base64.getDecoder().decode(serialized))
@@ -175,7 +175,7 @@ class SchemaRestIT {
         rest.expect(check, avro("Paid", "int"), "{'is_compatible':false}");
         assertThat(rest.ok(check + "?verbose=true", avro("Paid", "int"))
                         .at("/messages/0")
-                        .asText())
+                        .asString())
                 .contains("amount");
         assertThat(rest.expectError("POST /subjects/paid/versions", avro("Paid", "int"), 409))
                 .contains("amount");

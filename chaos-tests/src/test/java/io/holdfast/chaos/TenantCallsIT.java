@@ -4,7 +4,6 @@ import static io.holdfast.chaos.TenantTable.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.pubsub.v1.PublisherGrpc;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Two tenants make every call of the API, of Kafka and of Pub/Sub. The lists of calls come from the definitions of the protocols, so a new
@@ -213,11 +213,11 @@ class TenantCallsIT extends TwoTenants {
                 .contains("bank.failed")
                 .doesNotContain("forged");
         String records = "/partitions/0/records?start=earliest";
-        assertThat(bank.get(NODE, "/v1/topics/bank.failed" + records).json().findValuesAsText("name"))
+        assertThat(bank.get(NODE, "/v1/topics/bank.failed" + records).json().findValuesAsString("name"))
                 .filteredOn(name -> name.contains("dlq"))
                 .containsExactly(
                         "producer-dlq-topic", "producer-dlq-group", "producer-dlq-topic", "producer-dlq-group");
-        assertThat(bank.get(NODE, "/v1/topics/bank.payments" + records).json().findValuesAsText("name"))
+        assertThat(bank.get(NODE, "/v1/topics/bank.payments" + records).json().findValuesAsString("name"))
                 .contains("holdfast-dlq-topic", "holdfast-dlq-group");
     }
 }

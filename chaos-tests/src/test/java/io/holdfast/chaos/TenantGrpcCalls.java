@@ -1,6 +1,5 @@
 package io.holdfast.chaos;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
@@ -24,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Sends the rows of a {@link TenantTable} over gRPC. A stream can get a list of messages, and its first response is the answer. */
 final class TenantGrpcCalls implements TenantTable.Calls, AutoCloseable {

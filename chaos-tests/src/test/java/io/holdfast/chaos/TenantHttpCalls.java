@@ -2,8 +2,6 @@ package io.holdfast.chaos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.api.AnnotationsProto;
 import com.google.api.HttpRule;
 import com.google.common.base.CaseFormat;
@@ -19,6 +17,8 @@ import java.util.StringJoiner;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Sends the rows of a {@link TenantTable} to the HTTP routes of their calls. Of several routes, it takes the first that fits the request. */
 final class TenantHttpCalls implements TenantTable.Calls {
@@ -69,8 +69,8 @@ final class TenantHttpCalls implements TenantTable.Calls {
         HttpRule route = fitting.get(takesLastRoute ? fitting.size() - 1 : 0);
         unused.remove(route);
         String path = VARIABLE.matcher(template(route))
-                .replaceAll(
-                        variable -> remove(request, pointer(variable)).asText().replace(":", "%3A"));
+                .replaceAll(variable ->
+                        remove(request, pointer(variable)).asString().replace(":", "%3A"));
         StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
         String body = request.toString();
         if (!route.getBody().equals("*")) {
@@ -116,7 +116,7 @@ final class TenantHttpCalls implements TenantTable.Calls {
         } else if (value.isArray()) {
             value.forEach(element -> addParameters(name, element, query));
         } else {
-            query.add(name + "=" + URLEncoder.encode(value.asText(), UTF_8));
+            query.add(name + "=" + URLEncoder.encode(value.asString(), UTF_8));
         }
     }
 }

@@ -2,9 +2,6 @@ package io.holdfast.chaos;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.TenantTable.Answer;
 import io.holdfast.node.gateway.kafka.wire.KafkaApi;
 import java.io.IOException;
@@ -23,6 +20,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.Struct;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Sends the rows of a {@link TenantTable} to Kafka's port. A request names fields at any depth, as {@link KafkaSchemas#request} takes them.
@@ -74,9 +74,9 @@ final class TenantKafkaCalls implements TenantTable.Calls, AutoCloseable {
 
     private static Object value(String field, JsonNode given) {
         return switch (field) {
-            case "topic_id" -> Uuid.fromString(given.asText());
-            case "metadata" -> ConsumerProtocol.serializeSubscription(new Subscription(List.of(given.asText())));
-            default -> given.isArray() ? new Object[0] : given.isNumber() ? given.numberValue() : given.textValue();
+            case "topic_id" -> Uuid.fromString(given.asString());
+            case "metadata" -> ConsumerProtocol.serializeSubscription(new Subscription(List.of(given.asString())));
+            default -> given.isArray() ? new Object[0] : given.isNumber() ? given.numberValue() : given.stringValue();
         };
     }
 
@@ -92,7 +92,7 @@ final class TenantKafkaCalls implements TenantTable.Calls, AutoCloseable {
             return NODES.arrayNode()
                     .addAll(Arrays.stream(list).map(TenantKafkaCalls::json).toList());
         }
-        return NODES.textNode(
+        return NODES.stringNode(
                 value instanceof ByteBuffer bytes
                         ? ISO_8859_1.decode(bytes).toString().replaceAll("\\P{Graph}", " ")
                         : String.valueOf(value));

@@ -164,10 +164,10 @@ class TenantRocketMqIT extends TenantConnections {
                         "msgId", "id",
                         "commitLogOffset",
                                 MessageDecoder.decodeMessageId(
-                                                receipt.fields().get("msgId").asText())
+                                                receipt.fields().get("msgId").asString())
                                         .getOffset(),
                         "tranStateTableOffset",
-                                receipt.fields().get("queueOffset").asText()),
+                                receipt.fields().get("queueOffset").asString()),
                 "");
 
         assertThat(keep(secured.rocketMq(client, SHOP))

@@ -1,13 +1,11 @@
 package io.holdfast.chaos;
 
+import tools.jackson.core.JacksonException;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
 import static io.holdfast.chaos.TwoTenants.BANK;
 import static io.holdfast.chaos.TwoTenants.SHOP;
 
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
 import java.io.IOException;
@@ -29,6 +27,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A file of calls that two tenants make side by side. For each row, both first send it with the other's values, in every combination of its
@@ -46,7 +47,7 @@ import java.util.stream.Collectors;
  */
 final class TenantTable {
     private static final JsonMapper JSON = JsonMapper.builder()
-            .enable(JsonReadFeature.ALLOW_UNQUOTED_FIELD_NAMES, JsonReadFeature.ALLOW_SINGLE_QUOTES)
+            .enable(JsonReadFeature.ALLOW_UNQUOTED_PROPERTY_NAMES, JsonReadFeature.ALLOW_SINGLE_QUOTES)
             .build();
     private static final Pattern VARIABLE = Pattern.compile("[$%]\\w+");
     private static final Pattern DENIED = Pattern.compile("PERMISSION_DENIED|AUTHORIZATION_FAILED");
@@ -101,8 +102,7 @@ final class TenantTable {
     static JsonNode json(String text) {
         try {
             return JSON.readTree(text);
-        } catch (IOException e) {
-            throw new UncheckedIOException(text, e);
+        } catch (JacksonException e) { throw new IllegalStateException(text, e);
         }
     }
 
@@ -159,10 +159,10 @@ final class TenantTable {
             List<String> sides = Splitter.on('=').splitToList(result);
             if (VARIABLE.matcher(sides.get(0)).matches()) {
                 JsonNode found = body.at(sides.get(1));
-                values.get(tenant).put(sides.get(0), found.isContainerNode() ? found.toString() : found.asText("null"));
+                values.get(tenant).put(sides.get(0), found.isContainer() ? found.toString() : found.asString("null"));
                 hasAll &= !found.isMissingNode();
             } else if (result.startsWith("/")) {
-                hasAll &= body.at(sides.get(0)).asText().equals(filled(sides.get(1), tenant, Set.of()));
+                hasAll &= body.at(sides.get(0)).asString().equals(filled(sides.get(1), tenant, Set.of()));
             }
         }
         return hasAll;

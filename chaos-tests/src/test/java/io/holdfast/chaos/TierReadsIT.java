@@ -5,7 +5,6 @@ import static io.holdfast.chaos.RunningCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.workload.PulsarCommand;
 import io.holdfast.chaos.workload.PulsarSocket;
 import io.holdfast.chaos.workload.RocketMqSocket;
@@ -57,6 +56,7 @@ import org.apache.pulsar.common.api.proto.BaseCommand.Type;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /** Every reader sees one log, and what cannot work with the tier is refused. */
 class TierReadsIT extends TierCluster {
@@ -136,7 +136,7 @@ class TierReadsIT extends TierCluster {
         assertThat(new ObjectMapper()
                         .readTree(run(0, "tier status -o json"))
                         .at("/store/place")
-                        .asText())
+                        .asString())
                 .isEqualTo(store.toString());
         assertThat(run(0, "scrub --tier")).contains("objects of the tier");
         URI records =

@@ -1,8 +1,5 @@
 package io.holdfast.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.client.GroupBacklogs;
 import io.holdfast.client.GroupBacklogs.Backlog;
 import io.holdfast.client.HoldfastClient;
@@ -14,6 +11,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The remaining work of all groups. */
 @Command(
@@ -38,7 +38,7 @@ final class BacklogsCommand implements Callable<Integer> {
     OutputForm output = OutputForm.table;
 
     @Override
-    public Integer call() throws JsonProcessingException {
+    public Integer call() throws JacksonException {
         try (HoldfastClient client = connect.connect()) {
             GroupBacklogs backlogs = client.cluster().backlogs(topic);
             List<Backlog> groups = backlogs.groups().stream()
@@ -75,7 +75,7 @@ final class BacklogsCommand implements Callable<Integer> {
         table.print();
     }
 
-    private static void printJson(List<Backlog> groups) throws JsonProcessingException {
+    private static void printJson(List<Backlog> groups) throws JacksonException {
         ObjectMapper json = new ObjectMapper();
         for (Backlog one : groups) {
             ObjectNode object = json.createObjectNode()

@@ -1,8 +1,5 @@
 package io.holdfast.cli;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.client.Engine;
 import io.holdfast.client.EngineFinding;
 import io.holdfast.client.EnginePlan;
@@ -10,6 +7,9 @@ import io.holdfast.client.EngineStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The engine of a cluster, a move and its plan, as text and as JSON. */
 public final class EngineText {

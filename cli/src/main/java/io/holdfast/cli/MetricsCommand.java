@@ -1,8 +1,5 @@
 package io.holdfast.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.NodeMetrics;
 import java.util.Collection;
@@ -14,6 +11,9 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The load of each node in the last hour. */
 @Command(
@@ -37,7 +37,7 @@ final class MetricsCommand implements Callable<Integer> {
     OutputForm output = OutputForm.table;
 
     @Override
-    public Integer call() throws JsonProcessingException {
+    public Integer call() throws JacksonException {
         try (HoldfastClient client = connect.connect()) {
             List<NodeMetrics> nodes = client.cluster().metrics();
             if (output == OutputForm.json) {
@@ -72,7 +72,7 @@ final class MetricsCommand implements Callable<Integer> {
         table.print();
     }
 
-    private static void printJson(Collection<NodeMetrics> nodes) throws JsonProcessingException {
+    private static void printJson(Collection<NodeMetrics> nodes) throws JacksonException {
         ObjectMapper json = new ObjectMapper();
         for (NodeMetrics node : nodes) {
             ObjectNode object = json.createObjectNode().put("node", node.nodeId());

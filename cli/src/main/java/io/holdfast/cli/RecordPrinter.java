@@ -2,9 +2,6 @@ package io.holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.schema.RecordDecoder;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.text.Printable;
@@ -13,6 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Prints records, each with a newline after it: the value, or a JSON object. */
 final class RecordPrinter {
@@ -61,7 +61,7 @@ final class RecordPrinter {
         try {
             return Printable.of(new String(JSON.writeValueAsBytes(object), UTF_8))
                     .getBytes(UTF_8);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException(e); // it is a tree of text and numbers
         }
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.backup.DisturbedRestore;
 import io.holdfast.client.Binding;
 import io.holdfast.client.Binding.DestinationType;
@@ -53,6 +52,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /** Restores of a chosen time or backup, and into a cluster that differs from the one of the backup. */
 @Tag("ci")
@@ -451,8 +451,8 @@ class ChosenRestoreTest {
         List<String> listed = CommandRun.output("backup", "list", folder.toString(), "-o", "json")
                 .lines()
                 .toList();
-        String first = new ObjectMapper().readTree(listed.get(0)).get("time").asText();
-        String second = new ObjectMapper().readTree(listed.get(1)).get("id").asText();
+        String first = new ObjectMapper().readTree(listed.get(0)).get("time").asString();
+        String second = new ObjectMapper().readTree(listed.get(1)).get("id").asString();
         backup("restore", "--at=" + first, "--topic=t=then");
         Files.writeString(folder.resolve("backups/" + second + ".json"), "{");
 

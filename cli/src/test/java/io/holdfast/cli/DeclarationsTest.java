@@ -3,8 +3,6 @@ package io.holdfast.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.client.Binding;
 import io.holdfast.client.Exchange;
 import io.holdfast.client.ExchangeAdmin;
@@ -24,6 +22,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Exchanges, bindings and declared queues in the command line, in files for apply, and in backups. */
 class DeclarationsTest {
@@ -101,10 +101,10 @@ class DeclarationsTest {
         do { // a slow node answers without counts
             queue = json("declared-queue list");
         } while (!queue.has("ready"));
-        assertThat(queue.path("name").asText()).isEqualTo(ODD);
+        assertThat(queue.path("name").asString()).isEqualTo(ODD);
         assertThat(queue.at("/arguments/x-max-length").intValue()).isEqualTo(5);
         assertThat(queue.path("ready").intValue()).isOne();
-        assertThat(json("queue peek " + queue.path("topic").asText() + " declared")
+        assertThat(json("queue peek " + queue.path("topic").asString() + " declared")
                         .toString())
                 .contains("two\\nlines");
 

@@ -3,14 +3,14 @@ package io.holdfast.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.node.Node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class EngineCommandTest {
     @TempDir
@@ -24,14 +24,14 @@ class EngineCommandTest {
             assertThat(output(node, "cluster", "engine", "shared", "--plan"))
                     .contains("partitions from Ratis to the shared engine", "accepts no writes", "no obstacles");
             JsonNode plan = json(node, "cluster", "engine", "shared", "--plan");
-            assertThat(plan.get("before").asText()).isEqualTo("ratis");
+            assertThat(plan.get("before").asString()).isEqualTo("ratis");
             assertThat(plan.get("partitions").asInt()).isGreaterThanOrEqualTo(3);
             assertThat(plan.get("obstacles")).isEmpty();
 
             assertThat(output(node, "cluster", "engine", "ratis", "--plan")).startsWith("nothing would move");
             assertThat(output(node, "cluster", "engine", "ratis")).startsWith("engine ratis: all ");
             JsonNode status = json(node, "cluster", "engine");
-            assertThat(status.get("engine").asText()).isEqualTo("ratis");
+            assertThat(status.get("engine").asString()).isEqualTo("ratis");
             assertThat(status.get("left").asInt()).isZero();
         }
     }

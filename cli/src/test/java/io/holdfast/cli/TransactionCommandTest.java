@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -23,6 +21,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class TransactionCommandTest {
     private static final String ID = "-shop/1 \u001b[2J";
@@ -71,8 +71,8 @@ class TransactionCommandTest {
                     .doesNotContain("\u001b");
             JsonNode described =
                     new ObjectMapper().readTree(CommandRun.output(transaction("describe", "-o", "json", "--", ID)));
-            assertThat(described.get("id").asText()).isEqualTo(ID);
-            assertThat(described.at("/partitions/0/topic").asText()).isEqualTo("orders");
+            assertThat(described.get("id").asString()).isEqualTo(ID);
+            assertThat(described.at("/partitions/0/topic").asString()).isEqualTo("orders");
             long number = described.get("number").asLong();
 
             assertThat(CommandRun.output(transaction("abort", "--plan", "--", ID)))

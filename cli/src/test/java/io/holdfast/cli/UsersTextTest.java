@@ -10,7 +10,6 @@ import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.log.PrintableMessage;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Producer;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Users' text is shown, and never obeyed, by a terminal or a reader of the log. */
 class UsersTextTest {
@@ -67,7 +67,7 @@ class UsersTextTest {
                         .doesNotContainPattern(OBEYED);
             }
             String json = CommandRun.output("consume", "t", "-n", "1", "-o", "json", "-a", address);
-            assertThat(new ObjectMapper().readTree(json).path("value").textValue())
+            assertThat(new ObjectMapper().readTree(json).path("value").stringValue())
                     .isEqualTo(TEXT);
             assertThat(CommandRun.output("consume", "t", "-n", "1", "-a", address))
                     .isEqualTo(TEXT + "\n");

@@ -1,6 +1,5 @@
 package io.holdfast.bench.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** Prints the table of bench/two-builds.sh. Arguments: folder of the results, command. */
 final class BuildTable {

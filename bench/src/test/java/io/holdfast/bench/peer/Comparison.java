@@ -1,7 +1,5 @@
 package io.holdfast.bench.peer;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.bench.ConsumeLoad;
 import io.holdfast.bench.HoldfastTarget;
 import io.holdfast.bench.LoadResult;
@@ -25,6 +23,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Collectors;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Runs the loads of bench/compare.sh on clusters that run side by side. The systems take turns in each round, so a machine whose speed drifts

@@ -1,6 +1,5 @@
 package io.holdfast.bench.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -10,6 +9,7 @@ import org.knowm.xchart.CategoryChart;
 import org.knowm.xchart.CategoryChartBuilder;
 import org.knowm.xchart.ChartEncoder;
 import org.knowm.xchart.style.Styler;
+import tools.jackson.databind.JsonNode;
 
 /** Draws how fast Kafka's client writes to each system. */
 final class ComparisonPlot {

@@ -1,6 +1,5 @@
 package io.holdfast.bench.peer;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
+import tools.jackson.databind.ObjectMapper;
 
 /** Measures messages that each of some subscribers gets: at full speed, and at a steady rate. One thread publishes, any receives. */
 final class Deliveries {

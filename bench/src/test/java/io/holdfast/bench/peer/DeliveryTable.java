@@ -1,6 +1,5 @@
 package io.holdfast.bench.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** Prints the table of bench/nats.sh or bench/mqtt.sh. Arguments: folder of the results, title, command. */
 final class DeliveryTable {
@@ -43,7 +43,7 @@ final class DeliveryTable {
         System.out.printf(
                 Locale.ROOT,
                 "| %s | %s | %s | %,.0f | %s | %s | %.2f |%n",
-                runs.get(0).get("shape").valueStream().map(JsonNode::asText).collect(Collectors.joining(" | ")),
+                runs.get(0).get("shape").valueStream().map(JsonNode::asString).collect(Collectors.joining(" | ")),
                 isSteady ? "steady" : "full speed",
                 system,
                 Results.median(runs, "/deliveriesPerSecond"),

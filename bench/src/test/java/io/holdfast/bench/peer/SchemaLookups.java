@@ -2,7 +2,6 @@ package io.holdfast.bench.peer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -16,6 +15,7 @@ import java.util.Random;
 import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The client of bench/schemas.sh. Arguments are KEY=VALUE: url, count, and either from, to register the schemas up to

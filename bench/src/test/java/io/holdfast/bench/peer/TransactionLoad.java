@@ -1,6 +1,5 @@
 package io.holdfast.bench.peer;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -18,6 +17,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * One producer of Kafka's client, with its default settings, commits one transaction after the other: see bench/transactions.sh. Arguments

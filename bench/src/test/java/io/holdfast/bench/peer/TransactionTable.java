@@ -1,12 +1,12 @@
 package io.holdfast.bench.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /** Prints the table of bench/transactions.sh. Arguments: folder of the results, command. */
 final class TransactionTable {

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.check;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
 import io.holdfast.chaos.history.Rollback;
@@ -10,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks an exchange that copies each message to all queues. {@code amqp-publish} [way, [v, ...]], each value once; the way is confirm, tx
@@ -53,17 +53,17 @@ public final class AmqpChecker extends Checker {
         JsonNode value = event.value();
         if (event.f().equals("amqp-publish")) {
             List<Long> values = value.get(1).valueStream().map(JsonNode::asLong).toList();
-            Batch batch = new Batch(value.get(0).asText(), values, event.outcome());
+            Batch batch = new Batch(value.get(0).asString(), values, event.outcome());
             values.forEach(one -> batches.put(one, batch));
         } else if (event.f().equals("amqp-receive") && event.type() == Type.OK) {
             received(
-                    new Copy(value.get(0).asText(), value.get(1).asLong()),
+                    new Copy(value.get(0).asString(), value.get(1).asLong()),
                     value.get(2).asBoolean());
             if (!event.isAtRisk()) {
                 delivered.add(value.get(1).asLong());
             }
         } else if (event.f().equals("amqp-end") && event.type() == Type.OK) {
-            value.forEach(queue -> ended.add(queue.asText()));
+            value.forEach(queue -> ended.add(queue.asString()));
         }
     }
 

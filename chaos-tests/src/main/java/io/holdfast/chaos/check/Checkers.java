@@ -66,7 +66,7 @@ public final class Checkers {
             if (event.f().equals(Rollback.FAULT)) {
                 used.keySet()
                         .forEach(checker ->
-                                checker.rollBack(Rollback.valueOf(event.value().asText())));
+                                checker.rollBack(Rollback.valueOf(event.value().asString())));
             }
             return;
         }

@@ -1,11 +1,11 @@
 package io.holdfast.chaos.check;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Sets;
 import io.holdfast.chaos.history.Event;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks prepared records against the database of their producers. Each value is sent once. It excuses no rollback of the cluster.

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.check;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
 import java.util.HashMap;
@@ -8,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks transactions of JMS. {@code jms-send} [group, values]: one transaction, and the values of a group rise. {@code jms-relayed}
@@ -39,8 +39,8 @@ public final class JmsChecker extends Checker {
     public void accept(Event event) {
         findings.count(event);
         if (event.f().equals("jms-send")) {
-            Sent sent =
-                    new Sent(event.value().get(0).asText(), values(event.value().get(1)), event.outcome());
+            Sent sent = new Sent(
+                    event.value().get(0).asString(), values(event.value().get(1)), event.outcome());
             sent.values.forEach(value -> byValue.put(value, sent));
         } else if (event.type() == Type.OK) {
             isRead = true;

@@ -1,11 +1,11 @@
 package io.holdfast.chaos.check;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks records with keys, whatever their partitions. Each value is sent once, and the values of a key rise. It excuses no rollback.
@@ -70,7 +70,7 @@ public final class KeyOrderChecker extends Checker {
         if (event.f().equals(PRODUCE)) {
             produced(event);
         } else if (event.type() == Event.Type.OK) {
-            Receiver receiver = receivers.computeIfAbsent(event.value().get(0).asText(), name -> new Receiver());
+            Receiver receiver = receivers.computeIfAbsent(event.value().get(0).asString(), name -> new Receiver());
             receiver.isFinal |= event.f().equals(STORED);
             for (JsonNode value : event.value().get(1)) {
                 if (event.f().equals(COMMITTED)) {
@@ -83,7 +83,7 @@ public final class KeyOrderChecker extends Checker {
     }
 
     private void produced(Event event) {
-        String key = event.value().get(0).asText();
+        String key = event.value().get(0).asString();
         long value = event.value().get(1).asLong();
         sent.put(value, new Sent(key, event.type()));
         if (event.type() == Event.Type.OK) {
@@ -127,7 +127,7 @@ public final class KeyOrderChecker extends Checker {
 
     private void add(String anomaly, Event event, long value) {
         findings.add(
-                anomaly, "value " + value + " for " + event.value().get(0).asText() + ", at index " + event.index());
+                anomaly, "value " + value + " for " + event.value().get(0).asString() + ", at index " + event.index());
     }
 
     @Override

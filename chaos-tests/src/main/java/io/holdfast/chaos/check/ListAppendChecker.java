@@ -1,6 +1,5 @@
 package io.holdfast.chaos.check;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
 import io.holdfast.chaos.history.Rollback;
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks lists. A {@code txn} is one {@code ["append", key, x]} or one {@code ["r", key, null]}, which returns the whole list. Each value
@@ -69,9 +69,9 @@ public final class ListAppendChecker extends Checker {
             return;
         }
         JsonNode operation = event.value().get(0);
-        String name = operation.get(1).asText();
+        String name = operation.get(1).asString();
         Lists key = keys.computeIfAbsent(name, k -> new Lists());
-        switch (operation.get(0).asText()) {
+        switch (operation.get(0).asString()) {
             case "append" -> append(event, key, operation.get(2).asLong());
             case "r" -> {
                 if (event.type() == Type.INVOKE) {

@@ -1,7 +1,5 @@
 package io.holdfast.chaos.check;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.holdfast.chaos.check.MatrixLedger.Cell;
@@ -13,6 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Accounts for every acknowledged message at every consumer, by the rule of {@link MatrixLedger}.
@@ -56,16 +56,16 @@ public final class MatrixChecker extends Checker {
                 plan = new ObjectMapper().convertValue(value, Plan.class);
                 ledger = new MatrixLedger(plan);
             }
-            case "ok matrix-create" -> ledger.created(value.asText());
-            case "invoke matrix-remove" -> ledger.removing(value.asText());
+            case "ok matrix-create" -> ledger.created(value.asString());
+            case "invoke matrix-remove" -> ledger.removing(value.asString());
             case "invoke matrix-publish" ->
                 ledger.sending(
-                        value.get(0).asText(),
-                        value.get(1).asText(),
+                        value.get(0).asString(),
+                        value.get(1).asString(),
                         value.get(2).asLong());
             case "ok matrix-publish" -> ledger.acknowledged(value.get(2).asLong());
             case "ok matrix-receive" ->
-                received(value.get(0).asText(), value.get(1).asLong());
+                received(value.get(0).asString(), value.get(1).asLong());
             default -> {}
         }
     }

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.check;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
@@ -14,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks subscriptions that match all messages. {@code mqtt-publish} [name, v]: each value once, and the values of a name rise. {@code
@@ -52,7 +52,7 @@ public final class MqttChecker extends Checker {
 
     private record Message(String name, long value) {
         static Message at(JsonNode list, int index) {
-            return new Message(list.get(index).asText(), list.get(index + 1).asLong());
+            return new Message(list.get(index).asString(), list.get(index + 1).asLong());
         }
     }
 
@@ -80,7 +80,7 @@ public final class MqttChecker extends Checker {
         if (event.f().equals("mqtt-publish")) {
             published.add(Message.at(event.value(), 0));
         } else if (event.f().equals("mqtt-retained")) {
-            long last = lastAcknowledgedByName.getOrDefault(event.value().get(0).asText(), Long.MIN_VALUE);
+            long last = lastAcknowledgedByName.getOrDefault(event.value().get(0).asString(), Long.MIN_VALUE);
             lastAcknowledgedBeforeRead.put(event.process(), last);
         }
     }
@@ -97,17 +97,17 @@ public final class MqttChecker extends Checker {
             }
             case "mqtt-receive" ->
                 received(
-                        value.get(0).asText(),
+                        value.get(0).asString(),
                         Message.at(value, 1),
                         value.get(3).asInt());
             case "mqtt-retained" -> readRetained(event.process(), Message.at(value, 0));
             case "mqtt-resume" -> {
                 if (!value.get(1).asBoolean()) {
-                    findings.add("forgotten", "the session of " + value.get(0).asText());
+                    findings.add("forgotten", "the session of " + value.get(0).asString());
                 }
             }
             case "mqtt-fencing" -> isFencing = true;
-            default -> value.forEach(subscription -> ended.add(subscription.asText()));
+            default -> value.forEach(subscription -> ended.add(subscription.asString()));
         }
     }
 

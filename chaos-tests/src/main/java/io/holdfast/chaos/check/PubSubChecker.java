@@ -1,6 +1,5 @@
 package io.holdfast.chaos.check;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
 import io.holdfast.chaos.history.Rollback;
@@ -11,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks a topic of Google Pub/Sub with ordered subscriptions. {@code pubsub-publish} [key, [v, ...]]; the values of a key rise, and the
@@ -62,21 +62,21 @@ public final class PubSubChecker extends Checker {
         JsonNode value = event.value();
         if (event.f().equals("pubsub-publish")) {
             Set<Message> messages = event.outcome() == Type.OK ? confirmed : published;
-            value.get(1).forEach(one -> messages.add(new Message(value.get(0).asText(), one.asLong())));
+            value.get(1).forEach(one -> messages.add(new Message(value.get(0).asString(), one.asLong())));
         } else if (event.type() == Type.OK) {
             switch (event.f()) {
                 case "pubsub-receive" -> received(value);
                 case "pubsub-ack" ->
-                    acknowledged(new Ack(value.get(0).asText(), value.get(1).asText()), event);
-                default -> value.forEach(subscription -> ended.add(subscription.asText()));
+                    acknowledged(new Ack(value.get(0).asString(), value.get(1).asString()), event);
+                default -> value.forEach(subscription -> ended.add(subscription.asString()));
             }
         }
     }
 
     private void received(JsonNode value) {
-        Message message = new Message(value.get(1).asText(), value.get(2).asLong());
-        Copy copy = new Copy(value.get(0).asText(), message);
-        String id = value.get(3).asText();
+        Message message = new Message(value.get(1).asString(), value.get(2).asLong());
+        Copy copy = new Copy(value.get(0).asString(), message);
+        String id = value.get(3).asString();
         received.add(copy);
         if (value.get(4).asBoolean()) {
             processed.add(copy);

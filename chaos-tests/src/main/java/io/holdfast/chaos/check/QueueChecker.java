@@ -1,6 +1,5 @@
 package io.holdfast.chaos.check;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
 import io.holdfast.chaos.history.Rollback;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks a queue. Each value is enqueued once. Without leases: {@code enqueue} v; {@code dequeue} null, ok v; {@code drain} null, ok [v,
@@ -162,7 +162,7 @@ public final class QueueChecker extends Checker {
     private void settle(Event event) {
         long value = event.value().get(0).asLong();
         long token = event.value().get(1).asLong();
-        boolean again = event.value().get(2).asText().equals("again");
+        boolean again = event.value().get(2).asString().equals("again");
         Element element = out(event, value);
         if (event.type() == Type.INVOKE) {
             element.settleInvoked.put(token, event.time());
@@ -191,7 +191,7 @@ public final class QueueChecker extends Checker {
                                 + ", after it had been leased under " + other.token);
             }
         }
-        switch (event.value().get(2).asText()) {
+        switch (event.value().get(2).asString()) {
             case "done" -> ended(event, element);
             case "dead" -> {
                 element.settledDead = true;

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.check;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
 import io.holdfast.chaos.history.Rollback;
@@ -15,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks that registers are linearizable: each operation takes effect at one instant between its invocation and its completion (Herlihy and
@@ -54,7 +54,7 @@ public final class RegisterChecker extends Checker {
     @Override
     public void accept(Event event) {
         findings.count(event);
-        events.computeIfAbsent(event.value().get(0).asText(), key -> new ArrayList<>())
+        events.computeIfAbsent(event.value().get(0).asString(), key -> new ArrayList<>())
                 .add(event);
     }
 

@@ -1,12 +1,12 @@
 package io.holdfast.chaos.check;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks a schema registry. A schema is {@code "FIELD:TYPE"}, and is registered once. It must not directly follow a
@@ -58,7 +58,7 @@ public final class SchemaChecker extends Checker {
     }
 
     private void registered(Event event) {
-        String schema = event.value().path("schema").asText();
+        String schema = event.value().path("schema").asString();
         switch (event.type()) {
             case INVOKE -> possible.add(schema);
             case FAIL -> possible.remove(schema);
@@ -84,9 +84,9 @@ public final class SchemaChecker extends Checker {
 
     private Registration observe(JsonNode value) {
         Version version = new Version(
-                value.path("subject").asText(), value.path("version").asInt());
+                value.path("subject").asString(), value.path("version").asInt());
         Entry entry = new Entry(
-                version, value.path("id").asInt(), value.path("schema").asText());
+                version, value.path("id").asInt(), value.path("schema").asString());
         bind(byId, entry.id(), entry.schema(), "id-reused");
         if (value.has("version")) {
             bind(byVersion, version, entry.schema(), "version-reused");

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.check;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
 import io.holdfast.chaos.history.Rollback;
@@ -13,6 +12,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks a log: {@code send}, {@code poll}, {@code assign}. A key is one sequence of records, and each value is sent once. The anomalies
@@ -110,7 +110,7 @@ public final class SendPollChecker extends Checker {
 
     private void send(Event event) {
         for (JsonNode operation : event.value()) {
-            Key key = key(operation.get(1).asText());
+            Key key = key(operation.get(1).asString());
             JsonNode sent = operation.get(2);
             long value = sent.isArray() ? sent.get(1).asLong() : sent.asLong();
             if (event.type() == Type.INVOKE) {
@@ -127,7 +127,7 @@ public final class SendPollChecker extends Checker {
             known.outcome = event.type();
             if (sent.isArray()) {
                 long offset = sent.get(0).asLong();
-                place(event, operation.get(1).asText(), key, offset, value, known);
+                place(event, operation.get(1).asString(), key, offset, value, known);
                 if (event.type() == Type.OK) {
                     if (offset <= known.after) {
                         findings.add(
@@ -166,7 +166,7 @@ public final class SendPollChecker extends Checker {
         String node = event.node();
         if (event.isFinal() && node != null) {
             for (JsonNode name : event.value()) {
-                Key key = key(name.asText());
+                Key key = key(name.asString());
                 key.finallyOn.computeIfAbsent(node, n -> new HashSet<>());
                 key.start = Math.max(key.start, event.start());
             }
@@ -176,7 +176,7 @@ public final class SendPollChecker extends Checker {
     private void poll(Event event) {
         Map<String, Long> next = nextOffsets.computeIfAbsent(event.process(), p -> new HashMap<>());
         for (JsonNode operation : event.value()) {
-            operation.path(1).fields().forEachRemaining(entry -> {
+            operation.path(1).properties().forEach(entry -> {
                 Key key = key(entry.getKey());
                 for (JsonNode record : entry.getValue()) {
                     polled(

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.check;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
 import io.holdfast.chaos.history.Rollback;
@@ -8,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks publish and subscribe. {@code subject-publish} [way, v], each value once; its subject is for the one subscriber or group of that
@@ -54,15 +54,15 @@ public final class SubjectChecker extends Checker {
         if (event.f().equals("subject-publish")) {
             messages.computeIfAbsent(
                                     value.get(1).asLong(),
-                                    v -> new Message(value.get(0).asText()))
+                                    v -> new Message(value.get(0).asString()))
                             .published =
                     event.outcome();
         } else if (event.f().equals("subject-probe") && event.type() == Type.FAIL) {
             findings.add("unknown-subscription", "node " + value.get(0) + " does not reach " + value.get(1));
         } else if (event.f().equals("subject-receive") && event.type() == Type.OK) {
-            value.get(1).forEach(one -> received(value.get(0).asText(), one));
+            value.get(1).forEach(one -> received(value.get(0).asString(), one));
         } else if (event.f().equals("subject-end") && event.type() == Type.OK) {
-            ended.add(value.asText());
+            ended.add(value.asString());
         }
     }
 

@@ -1,7 +1,5 @@
 package io.holdfast.chaos.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.NodeArchive;
 import io.holdfast.chaos.environment.ContainerEnvironment;
 import io.holdfast.chaos.environment.Sandbox;
@@ -34,6 +32,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Runs scenarios one after the other. Each has its own process, and its own network namespaces if they are available. */
 @Command(

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.command;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Throwables;
 import io.holdfast.chaos.NodeArchive;
 import io.holdfast.chaos.environment.ContainerEnvironment;
@@ -22,6 +21,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The process in which one scenario runs. Arguments: name, folder, seed, milliseconds, image of the nodes or "" for

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.scenario.Outcome;
 import io.holdfast.chaos.scenario.Scenario;
 import io.holdfast.cli.Output;
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import tools.jackson.databind.JsonNode;
 
 /** The standard output of {@code chaos run}: a row for each scenario, and details below it. Scripts read the first two columns. */
 final class ResultTable {
@@ -30,9 +30,9 @@ final class ResultTable {
                         summary.get("ok").asLong(),
                         summary.get("longestGapSeconds").asDouble(),
                         report));
-        summary.get("problems").forEach(problem -> detail(problem.asText()));
-        summary.get("anomalies").forEach(anomaly -> detail(anomaly.asText()));
-        summary.get("tables").forEach(line -> detail(line.asText()));
+        summary.get("problems").forEach(problem -> detail(problem.asString()));
+        summary.get("anomalies").forEach(anomaly -> detail(anomaly.asString()));
+        summary.get("tables").forEach(line -> detail(line.asString()));
     }
 
     void stopped(Outcome outcome, Path report) {

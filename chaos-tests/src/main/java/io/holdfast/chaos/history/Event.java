@@ -1,8 +1,8 @@
 package io.holdfast.chaos.history;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A line of a history. The format is that of docs/chaos.md, section "Histories".

@@ -1,7 +1,5 @@
 package io.holdfast.chaos.history;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.history.Event.Type;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -13,13 +11,18 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Writes a history. An invocation is written before its request is sent, and a completion after its response has arrived. So the order of
  * the lines is possible in real time. Thread-safe.
  */
 public final class History implements AutoCloseable {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON =
+            new ObjectMapper(JsonFactory.builder().rootValueSeparator("").build());
 
     private final Path file;
     private final BufferedWriter out;
@@ -43,7 +46,7 @@ public final class History implements AutoCloseable {
         this.file = file;
         this.began = beganNanos;
         out = Files.newBufferedWriter(file);
-        json = JSON.createGenerator(out).setRootValueSeparator(null);
+        json = JSON.createGenerator(out);
     }
 
     /** Removes the incomplete last line that a killed writer has left. */
@@ -138,29 +141,29 @@ public final class History implements AutoCloseable {
         }
         try {
             json.writeStartObject();
-            json.writeNumberField("index", nextIndex++);
-            json.writeStringField("type", type.text());
+            json.writeNumberProperty("index", nextIndex++);
+            json.writeStringProperty("type", type.text());
             if (process == Event.NEMESIS) {
-                json.writeStringField("process", "nemesis");
+                json.writeStringProperty("process", "nemesis");
             } else {
-                json.writeNumberField("process", process);
+                json.writeNumberProperty("process", process);
             }
-            json.writeStringField("f", f);
-            json.writeObjectField("value", value);
-            json.writeNumberField("time", System.nanoTime() - began);
+            json.writeStringProperty("f", f);
+            json.writePOJOProperty("value", value);
+            json.writeNumberProperty("time", System.nanoTime() - began);
             for (Map.Entry<String, ?> one : more.entrySet()) {
-                json.writeObjectField(one.getKey(), one.getValue());
+                json.writePOJOProperty(one.getKey(), one.getValue());
             }
             if (type == Type.INVOKE) {
                 waiting.add(process);
             } else if (waiting.remove(process) && isAtRisk(process)) {
                 waitingAtRollback.remove(process);
-                json.writeBooleanField("at-risk", true);
+                json.writeBooleanProperty("at-risk", true);
             }
             json.writeEndObject();
             json.writeRaw('\n');
-        } catch (IOException e) {
-            throw new UncheckedIOException("history " + file, e);
+        } catch (JacksonIOException e) {
+            throw new UncheckedIOException("history " + file, e.getCause());
         }
     }
 

@@ -1,10 +1,5 @@
 package io.holdfast.chaos.history;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.node.NullNode;
 import com.google.common.base.Enums;
 import io.holdfast.chaos.history.Event.Type;
 import java.io.BufferedReader;
@@ -16,6 +11,11 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.node.NullNode;
 
 /** Reads a history line by line, and refuses one that breaks the rules of the format. */
 public final class HistoryReader {
@@ -51,7 +51,7 @@ public final class HistoryReader {
         JsonNode json;
         try {
             json = JSON.readValue(line);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw broken("is not JSON: " + e.getOriginalMessage());
         }
         for (String field : new String[] {"index", "type", "process", "f", "time"}) {
@@ -61,22 +61,22 @@ public final class HistoryReader {
         }
         Type type;
         try {
-            type = Type.of(json.get("type").asText());
+            type = Type.of(json.get("type").asString());
         } catch (IllegalArgumentException e) {
             throw broken("has the type " + json.get("type"));
         }
         JsonNode process = json.get("process");
-        if (!process.isIntegralNumber() && !"nemesis".equals(process.asText())) {
+        if (!process.isIntegralNumber() && !"nemesis".equals(process.asString(""))) {
             throw broken("has the process " + process);
         }
         Event event = new Event(
                 json.get("index").asLong(),
                 type,
                 process.isIntegralNumber() ? process.asLong() : Event.NEMESIS,
-                json.get("f").asText(),
+                json.get("f").asString(),
                 json.has("value") ? json.get("value") : NullNode.getInstance(),
                 json.get("time").asLong(),
-                json.has("node") ? json.get("node").asText() : null,
+                json.has("node") ? json.get("node").asString() : null,
                 json.path("final").asBoolean(),
                 json.path("start").asLong(),
                 json.path("at-risk").asBoolean());
@@ -95,7 +95,7 @@ public final class HistoryReader {
         expectedIndex++;
         if (event.isNemesis()) {
             if (event.f().equals(Rollback.FAULT)
-                    && !Enums.getIfPresent(Rollback.class, event.value().asText())
+                    && !Enums.getIfPresent(Rollback.class, event.value().asString(""))
                             .isPresent()) {
                 throw broken("has the rollback " + event.value());
             }

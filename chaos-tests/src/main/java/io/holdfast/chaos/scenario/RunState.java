@@ -1,6 +1,5 @@
 package io.holdfast.chaos.scenario;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.check.Checkers;
 import io.holdfast.chaos.check.Verdict;
 import io.holdfast.chaos.environment.Environment;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.ObjectMapper;
 
 /** The state of a run in {@code state.json}. With the histories, it gives a report after the process of the run was killed. */
 public record RunState(

@@ -1,12 +1,12 @@
 package io.holdfast.chaos.workload;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.environment.Environment;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A client of JetStream with one request at a time. Payloads are single lines. After an exception, close it. One thread uses it. */
 final class JetStreamSocket implements AutoCloseable {

@@ -2,9 +2,6 @@ package io.holdfast.chaos.workload;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -15,6 +12,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A client of RocketMQ's remoting protocol that stays at one node, and has no timers and no retries. It ignores the node's requests.
@@ -200,7 +200,7 @@ public final class RocketMqSocket implements Closeable {
             if ((header.path("flag").asInt() & RESPONSE_FLAG) != 0) {
                 return new Response(
                         header.required("code").asInt(),
-                        header.path("remark").asText(),
+                        header.path("remark").asString(),
                         header.path("extFields"),
                         new String(frame, headerBytes, frame.length - headerBytes, ISO_8859_1));
             }

@@ -1,8 +1,5 @@
 package io.holdfast.chaos.workload;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.chaos.environment.Environment;
 import io.holdfast.chaos.history.Event.Type;
 import java.io.IOException;
@@ -16,6 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Clients of the registry's REST API. At the start of each round, all register an Avro schema, each at another node.
@@ -152,12 +153,13 @@ public final class SchemaWorkload extends Workload {
     }
 
     private static ObjectNode summary(JsonNode answer) throws IOException {
-        JsonNode field = JSON.readTree(answer.path("schema").asText()).at("/fields/0");
+        JsonNode field = JSON.readTree(answer.path("schema").asString()).at("/fields/0");
         return ((ObjectNode) answer)
                 .retain("subject", "version", "id")
                 .put(
                         "schema",
-                        field.path("name").asText() + ":" + field.at("/type/1").asText());
+                        field.path("name").asString() + ":"
+                                + field.at("/type/1").asString(""));
     }
 
     private HttpRequest.Builder to(int node, String path) {
@@ -174,6 +176,8 @@ public final class SchemaWorkload extends Workload {
                 throw new IOException("HTTP " + response.statusCode() + ": " + response.body());
             }
             return JSON.readTree(response.body());
+        } catch (JacksonException e) {
+            throw new IOException("the response is not JSON", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);

@@ -7,8 +7,6 @@ import static io.holdfast.chaos.workload.MatrixWorkload.TOPIC;
 import static io.holdfast.chaos.workload.MatrixWorkload.topicOf;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.environment.Environment;
 import io.holdfast.chaos.workload.MatrixPublisher.Traffic;
 import java.io.IOException;
@@ -21,6 +19,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The clients of HTTP, NATS and STOMP in the matrix. */
 final class TextMatrixClients {

@@ -2,9 +2,6 @@ package io.holdfast.chaos.awkward;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.testing.EmbeddedNode;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -12,6 +9,9 @@ import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** JSON over HTTP. It reads a group by its name in the path where a path can have it, and writes by its name in the body. */
 final class HttpAdminDoor implements AdminDoor {
@@ -64,11 +64,11 @@ final class HttpAdminDoor implements AdminDoor {
                 config.has("maxMessageBytes") ? config.get("maxMessageBytes").asInt() : null,
                 config.path("stampAppendTime").asBoolean(),
                 duration(config.path("timestampAfterMax")),
-                config.path("kafkaSettings").path(Settings.SEGMENT_MS).textValue());
+                config.path("kafkaSettings").path(Settings.SEGMENT_MS).stringValue());
     }
 
     private static Duration duration(JsonNode seconds) {
-        return seconds.isMissingNode() ? null : Duration.parse("PT" + seconds.asText());
+        return seconds.isMissingNode() ? null : Duration.parse("PT" + seconds.asString());
     }
 
     @Override
@@ -95,7 +95,7 @@ final class HttpAdminDoor implements AdminDoor {
         JsonNode partition = description.requiredAt("/partitions/0");
         return new Committed(
                 partition.required("committed").asLong(),
-                partition.path("metadata").asText());
+                partition.path("metadata").asString());
     }
 
     @Override
@@ -103,7 +103,7 @@ final class HttpAdminDoor implements AdminDoor {
         return http.call("GET", "/v1/consumerGroups", "")
                 .path("groups")
                 .valueStream()
-                .map(group -> group.path("name").asText())
+                .map(group -> group.path("name").asString())
                 .collect(Collectors.toSet());
     }
 

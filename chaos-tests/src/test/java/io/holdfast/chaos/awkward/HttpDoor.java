@@ -3,10 +3,6 @@ package io.holdfast.chaos.awkward;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Utf8;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.testing.EmbeddedNode;
@@ -25,6 +21,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** JSON over HTTP, and the event stream. */
 final class HttpDoor implements Door {
@@ -159,18 +159,18 @@ final class HttpDoor implements Door {
                 record.path("headers")
                         .valueStream()
                         .map(header -> new Content.Attribute(
-                                header.path("name").asText(),
+                                header.path("name").asString(),
                                 header.path("noValue").asBoolean() ? null : hex(header, "value")))
                         .toList(),
-                Instant.parse(record.path("eventTime").asText()).toEpochMilli());
+                Instant.parse(record.path("eventTime").asString()).toEpochMilli());
     }
 
     private static String hex(JsonNode object, String name) {
         if (object.has(name + "Base64")) {
             return Content.hex(
-                    Base64.getDecoder().decode(object.get(name + "Base64").asText()));
+                    Base64.getDecoder().decode(object.get(name + "Base64").asString()));
         }
-        return object.has(name) ? Content.hex(object.get(name).asText().getBytes(UTF_8)) : null;
+        return object.has(name) ? Content.hex(object.get(name).asString().getBytes(UTF_8)) : null;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.check;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Event.Type;
 import io.holdfast.chaos.history.Rollback;
@@ -9,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.ObjectMapper;
 
 /** A history made by hand: each call is an event, a millisecond after the one before. */
 final class Told {
@@ -124,7 +124,7 @@ final class Told {
     Verdict verdict(Checker checker) {
         for (Event event : events) {
             if (event.isNemesis()) {
-                checker.rollBack(Rollback.valueOf(event.value().asText()));
+                checker.rollBack(Rollback.valueOf(event.value().asString()));
             } else {
                 checker.accept(event);
             }

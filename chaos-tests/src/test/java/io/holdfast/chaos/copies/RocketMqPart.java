@@ -99,7 +99,7 @@ final class RocketMqPart implements Part {
     }
 
     private static long position(Response sent) {
-        String id = sent.fields().required("msgId").asText();
+        String id = sent.fields().required("msgId").asString();
         return HexFormat.fromHexDigitsToLong(id.substring(id.length() - 2 * Long.BYTES));
     }
 

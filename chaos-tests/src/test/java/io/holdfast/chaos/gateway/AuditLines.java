@@ -1,11 +1,10 @@
 package io.holdfast.chaos.gateway;
 
+import tools.jackson.core.JacksonException;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -13,6 +12,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Collects the audit log of the nodes in this JVM until it is closed. A node writes a line before it answers. */
 public final class AuditLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
@@ -40,12 +41,11 @@ public final class AuditLines extends AppenderBase<ILoggingEvent> implements Aut
             JsonNode line;
             try {
                 line = JSON.readTree(text);
-            } catch (IOException e) {
-                throw new UncheckedIOException(text, e);
+            } catch (JacksonException e) { throw new IllegalStateException(text, e);
             }
-            if (line.get("principal").asText().equals("USER:" + user)
-                    && !line.get("from").asText().isEmpty()) {
-                found.add(line.get("call").asText()
+            if (line.get("principal").asString().equals("USER:" + user)
+                    && !line.get("from").asString().isEmpty()) {
+                found.add(line.get("call").asString()
                         + (line.get("allowed").asBoolean() ? " allowed " : " refused ")
                         + line.get("needs"));
             }

@@ -1,7 +1,6 @@
 package io.holdfast.chaos.gateway;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import tools.jackson.core.JacksonException;
 import io.holdfast.chaos.HttpsClients;
 import io.holdfast.chaos.RunningCluster;
 import java.io.IOException;
@@ -15,6 +14,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The API as JSON. Bodies are written with single quotes. */
 final class HttpGateway implements SubjectGateway {
@@ -55,8 +56,7 @@ final class HttpGateway implements SubjectGateway {
     private static JsonNode parse(String json) {
         try {
             return JSON.readTree(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(json, e);
+        } catch (JacksonException e) { throw new IllegalStateException(json, e);
         }
     }
 
@@ -65,7 +65,7 @@ final class HttpGateway implements SubjectGateway {
         JsonNode answer = parse(response.body());
         JsonNode error = response.statusCode() == 200 ? answer.findPath("error") : answer;
         if (!error.isMissingNode()) {
-            throw Refused.ofApi(error.path("reason").asText(), error.toString());
+            throw Refused.ofApi(error.path("reason").asString(), error.toString());
         }
         return answer;
     }
@@ -90,7 +90,7 @@ final class HttpGateway implements SubjectGateway {
 
     @Override
     public List<String> topics() {
-        return get("topics").path("topics").findValuesAsText("name");
+        return get("topics").path("topics").findValuesAsString("name");
     }
 
     @Override
@@ -120,7 +120,7 @@ final class HttpGateway implements SubjectGateway {
 
     @Override
     public List<String> read(String topic) {
-        return get("topics/" + topic + "/partitions/0/records?start.offset=0").findValuesAsText("value");
+        return get("topics/" + topic + "/partitions/0/records?start.offset=0").findValuesAsString("value");
     }
 
     @Override
@@ -139,12 +139,12 @@ final class HttpGateway implements SubjectGateway {
                 .filter(line -> line.startsWith("data: "))
                 .map(line -> unlessProblem(parse(line.substring("data: ".length()))))
                 .filter(data -> data.has("record"))
-                .map(message -> message.at("/record/value").asText());
+                .map(message -> message.at("/record/value").asString());
     }
 
     private static JsonNode unlessProblem(JsonNode data) {
         if (data.has("reason")) {
-            throw Refused.ofApi(data.get("reason").asText(), data.toString());
+            throw Refused.ofApi(data.get("reason").asString(), data.toString());
         }
         return data;
     }
@@ -191,7 +191,7 @@ final class HttpGateway implements SubjectGateway {
     @Override
     public List<String> lease(String topic, String group) {
         return call("POST", queue(topic, group) + ":poll", "{'member':'member','recordsMax':10,'wait':'20s'}")
-                .findValuesAsText("value");
+                .findValuesAsString("value");
     }
 
     @Override
@@ -242,7 +242,7 @@ final class HttpGateway implements SubjectGateway {
 
     @Override
     public boolean hasOpenTransaction(String id) {
-        return get("transactions/" + id).at("/transaction/state").asText().endsWith("OPEN");
+        return get("transactions/" + id).at("/transaction/state").asString().endsWith("OPEN");
     }
 
     @Override

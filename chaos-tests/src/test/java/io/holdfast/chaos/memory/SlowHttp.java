@@ -3,8 +3,6 @@ package io.holdfast.chaos.memory;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.RegistryCaller;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.chaos.TestCluster;
@@ -17,6 +15,8 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Clients of the HTTP port, and uploaders to RabbitMQ's management API and the schema registry. */
 final class SlowHttp extends ProtocolClients {
@@ -79,7 +79,7 @@ final class SlowHttp extends ProtocolClients {
                 if (line.startsWith("data:")) {
                     trip.received(JSON.readTree(line.substring("data:".length()))
                             .at("/record/value")
-                            .asText());
+                            .asString());
                 }
             }
         } finally {

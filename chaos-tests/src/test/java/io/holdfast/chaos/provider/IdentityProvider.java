@@ -1,6 +1,5 @@
 package io.holdfast.chaos.provider;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -10,6 +9,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import tools.jackson.databind.ObjectMapper;
 
 /** An identity provider on loopback, with programs as its clients. The property {@code holdfast.keycloak} names a Keycloak to use. */
 public abstract class IdentityProvider implements AutoCloseable {
@@ -71,7 +71,7 @@ public abstract class IdentityProvider implements AutoCloseable {
             if (response.statusCode() != 200) {
                 throw new IOException(response.body());
             }
-            return JSON.readTree(response.body()).get("access_token").asText();
+            return JSON.readTree(response.body()).get("access_token").asString();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

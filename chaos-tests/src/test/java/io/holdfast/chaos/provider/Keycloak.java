@@ -2,7 +2,6 @@ package io.holdfast.chaos.provider;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.chaos.RunningCluster;
 import io.holdfast.node.config.FreePorts;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /** A real Keycloak, with a realm as docs/operate/identity-provider.md sets it up. */
 final class Keycloak extends IdentityProvider {
@@ -121,7 +121,7 @@ final class Keycloak extends IdentityProvider {
         JsonNode user =
                 JSON.readTree(call(token, "GET", "/company/clients/" + client + "/service-account-user", Map.of())
                         .body());
-        userIds.put(id, user.get("id").asText());
+        userIds.put(id, user.get("id").asString());
         for (String group : groups) {
             if (!groupIds.containsKey(group)) {
                 groupIds.put(group, create(token, "groups", Map.of("name", group)));

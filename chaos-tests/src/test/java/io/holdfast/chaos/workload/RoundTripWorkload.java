@@ -2,8 +2,6 @@ package io.holdfast.chaos.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.chaos.environment.Environment;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +12,8 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Sends a number at one node and receives at another, with only those requests that released versions know. */
 public abstract class RoundTripWorkload extends Workload {
@@ -95,7 +95,7 @@ public abstract class RoundTripWorkload extends Workload {
                 try (InputStream body =
                         page.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
                     for (JsonNode record : new ObjectMapper().readTree(body).path("records")) {
-                        received.add(Long.valueOf(record.findValue("value").asText()));
+                        received.add(Long.valueOf(record.findValue("value").asString()));
                         next++;
                     }
                 }

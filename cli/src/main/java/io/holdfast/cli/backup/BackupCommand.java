@@ -1,6 +1,5 @@
 package io.holdfast.cli.backup;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.AnyReplicaOption;
 import io.holdfast.cli.Arguments;
 import io.holdfast.cli.CommandGroup;
@@ -21,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.ObjectMapper;
 
 /** Backups of a cluster. */
 @Command(

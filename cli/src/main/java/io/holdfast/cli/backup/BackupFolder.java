@@ -1,9 +1,5 @@
 package io.holdfast.cli.backup;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import io.holdfast.cli.local.IncidentalFiles;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.node.config.ConfigException;
@@ -17,6 +13,11 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A folder with backups of one cluster. Records are in {@code data/TOPIC-ID/PARTITION/}, and all backups share them. A backup exists when
@@ -29,7 +30,10 @@ final class BackupFolder {
 
     private final BackupStore store;
     private final Map<String, List<BatchFile>> listed = new ConcurrentHashMap<>();
-    private final ObjectMapper json = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+    /** The checksums of stored backups depend on how these defaults print text. With them, a missing number is 0, and an unknown field is refused. */
+    private final ObjectMapper json = JsonMapper.builderWithJackson2Defaults()
+            .enable(SerializationFeature.INDENT_OUTPUT)
+            .build();
 
     /** Names the cluster that the backups belong to. */
     record Owner(String format, String cluster) {}
@@ -94,7 +98,7 @@ final class BackupFolder {
                 throw new ConfigException("add --key-file: the backups in " + store + " are encrypted");
             }
             owner = json.readValue(bytes, Owner.class);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IOException(OWNER + " is damaged: " + e.getOriginalMessage(), e);
         }
         if (!FORMAT.equals(owner.format)) {
@@ -160,19 +164,19 @@ final class BackupFolder {
     Snapshot read(String id) throws IOException {
         String name = BACKUPS + id + ".json";
         try (InputStream in = store.open(name)) {
-            JsonNode sealed = json.readTree(in);
+            JsonNode sealed = json.readTree(in.readAllBytes());
             JsonNode backup = sealed.path("backup");
             if (!backup.isObject() || crc(backup) != sealed.path("crc32c").asInt()) {
                 throw new IOException(name + " is damaged: it does not match its checksum");
             }
             return json.treeToValue(backup, Snapshot.class);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IOException(name + " is damaged: " + e.getOriginalMessage(), e);
         }
     }
 
     /** Checksum of the JSON as it was written, so that it also covers fields that this version does not know. */
-    private int crc(JsonNode backup) throws IOException {
+    private int crc(JsonNode backup) {
         return crc(json.writer().without(SerializationFeature.INDENT_OUTPUT).writeValueAsBytes(backup));
     }
 

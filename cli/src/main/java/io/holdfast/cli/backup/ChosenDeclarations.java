@@ -1,6 +1,5 @@
 package io.holdfast.cli.backup;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
 import io.holdfast.cli.backup.Snapshot.QueuePart;
 import io.holdfast.cli.declare.DeclarationText;
@@ -12,6 +11,7 @@ import io.holdfast.client.Exchange;
 import io.holdfast.client.QueueDeclaration;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The namespaces, exchanges, declared queues and bindings that a restore takes from a backup. */
 final class ChosenDeclarations {

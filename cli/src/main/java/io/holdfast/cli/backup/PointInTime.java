@@ -1,7 +1,5 @@
 package io.holdfast.cli.backup;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
@@ -33,6 +31,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The state of a cluster at a time between two backups: all of the earlier backup, and the records and new topics that the later one has
@@ -269,8 +269,8 @@ final class PointInTime {
             subjects.removeIf(subject -> added.values().stream()
                     .filter(other -> !other.name().equals(SubjectHomes.FALLBACK))
                     .flatMap(other -> other.settings().path("subjects").valueStream())
-                    .anyMatch(taken ->
-                            SubjectFilter.parse(taken.asText()).overlaps(SubjectFilter.parse(subject.asText()))));
+                    .anyMatch(taken -> SubjectFilter.parse(taken.asString(""))
+                            .overlaps(SubjectFilter.parse(subject.asString("")))));
         }
         return with(topic, settings, topic.partitions());
     }

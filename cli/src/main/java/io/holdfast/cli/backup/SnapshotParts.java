@@ -1,7 +1,5 @@
 package io.holdfast.cli.backup;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.backup.Snapshot.Committed;
 import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
 import io.holdfast.cli.backup.Snapshot.Keys;
@@ -25,6 +23,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Converts a cut to the parts of a {@link Snapshot}. It leaves out what belongs to a topic that the cut does not have. */
 final class SnapshotParts {

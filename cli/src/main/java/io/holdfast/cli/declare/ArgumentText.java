@@ -1,9 +1,5 @@
 package io.holdfast.cli.declare;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Longs;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.YamlFile;
@@ -19,6 +15,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The arguments of exchanges, queues and bindings as JSON or YAML. A value of a type that JSON lacks is a mapping with one entry, such as
@@ -44,7 +44,7 @@ public final class ArgumentText {
 
     private static JsonNode jsonOf(@Nullable Object value) {
         if (value instanceof String text) {
-            return NODES.textNode(text);
+            return NODES.stringNode(text);
         } else if (value instanceof Boolean flag) {
             return NODES.booleanNode(flag);
         } else if (value instanceof Long number) {
@@ -79,7 +79,7 @@ public final class ArgumentText {
     private static boolean isTyped(JsonNode node) {
         return node.isObject()
                 && node.size() == 1
-                && TYPES.contains(node.fieldNames().next());
+                && TYPES.contains(node.propertyNames().iterator().next());
     }
 
     /**
@@ -101,16 +101,16 @@ public final class ArgumentText {
             JsonNode value = argument.getValue();
             arguments.put(
                     name,
-                    value.isTextual() && NAMES.contains(name) ? value.asText() : value(value, where + ": " + name));
+                    value.isString() && NAMES.contains(name) ? value.asString() : value(value, where + ": " + name));
         }
         return arguments;
     }
 
     private static @Nullable Object value(JsonNode node, String where) {
         if (node instanceof YamlFile.Plain) {
-            return plain(node.asText());
-        } else if (node.isTextual()) {
-            return node.asText();
+            return plain(node.asString());
+        } else if (node.isString()) {
+            return node.asString();
         } else if (node.isBoolean()) {
             return node.booleanValue();
         } else if (node.isIntegralNumber()) {
@@ -141,8 +141,8 @@ public final class ArgumentText {
     }
 
     private static Object readTyped(JsonNode node, String where) {
-        String type = node.fieldNames().next();
-        String text = node.path(type).asText();
+        String type = node.propertyNames().iterator().next();
+        String text = node.path(type).asString("");
         try {
             return switch (type) {
                 case "$bytes" -> Base64.getDecoder().decode(text);

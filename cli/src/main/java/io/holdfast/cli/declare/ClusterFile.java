@@ -1,21 +1,20 @@
 package io.holdfast.cli.declare;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
 import io.holdfast.client.Grantee;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.YamlFile;
 import io.holdfast.text.Printable;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLMapper;
+import tools.jackson.dataformat.yaml.YAMLWriteFeature;
+import tools.jackson.dataformat.yaml.util.StringQuotingChecker;
 
 /**
  * The topics and groups that a cluster should have, as written in YAML:
@@ -68,9 +67,9 @@ record ClusterFile(
 
     private static YAMLMapper mapper() {
         return new YAMLMapper(YAMLFactory.builder()
-                .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
-                .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
-                .enable(YAMLGenerator.Feature.ALWAYS_QUOTE_NUMBERS_AS_STRINGS)
+                .disable(YAMLWriteFeature.WRITE_DOC_START_MARKER)
+                .enable(YAMLWriteFeature.MINIMIZE_QUOTES)
+                .enable(YAMLWriteFeature.ALWAYS_QUOTE_NUMBERS_AS_STRINGS)
                 .stringQuotingChecker(new QuotedControls())
                 .build());
     }
@@ -110,7 +109,7 @@ record ClusterFile(
 
     private void add(ObjectNode sections, String name) {
         List<String> known = List.of(TOPICS, CONSUMER_GROUPS, NAMESPACES, USERS, ROLES);
-        sections.fieldNames().forEachRemaining(section -> {
+        sections.propertyNames().forEach(section -> {
             if (!known.contains(section)) {
                 throw new ConfigException(
                         name + ": there is no section '" + section + "'; there are " + String.join(", ", known));
@@ -143,7 +142,7 @@ record ClusterFile(
     }
 
     private static ObjectNode object(JsonNode node, String where) {
-        if (node.isNull() || node.asText().isEmpty() && node.isValueNode()) {
+        if (node.isNull() || node.asString("").isEmpty() && node.isValueNode()) {
             return JsonNodeFactory.instance.objectNode(); // all defaults
         }
         if (!node.isObject()) {
@@ -152,7 +151,7 @@ record ClusterFile(
         return (ObjectNode) node;
     }
 
-    String toYaml() throws IOException {
+    String toYaml() {
         Map<String, Object> root = new LinkedHashMap<>();
         Map<String, ObjectNode> withGroups = new LinkedHashMap<>();
         topics.forEach((topic, settings) -> {

@@ -1,6 +1,5 @@
 package io.holdfast.cli.declare;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.node.config.Choices;
 import io.holdfast.node.config.ConfigException;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A mapping in a file. One that is missing or null has no entries. Each method throws a {@link ConfigException} that names the place.
@@ -28,7 +28,7 @@ record ConfigMapping(JsonNode node, String where) {
     }
 
     void allowOnly(String... names) {
-        node.fieldNames().forEachRemaining(name -> {
+        node.propertyNames().forEach(name -> {
             if (!List.of(names).contains(name)) {
                 throw wrong("there is no setting '" + name + "'; there are " + String.join(", ", names));
             }
@@ -46,7 +46,7 @@ record ConfigMapping(JsonNode node, String where) {
         if (!node.path(name).isValueNode()) {
             throw wrong(name + ": expected a single value");
         }
-        return node.path(name).asText();
+        return node.path(name).asString("");
     }
 
     String text(String name, String otherwise) {
@@ -72,7 +72,7 @@ record ConfigMapping(JsonNode node, String where) {
     /** Each entry, as a mapping. */
     Map<String, ConfigMapping> named() {
         Map<String, ConfigMapping> named = new LinkedHashMap<>();
-        node.fieldNames().forEachRemaining(name -> named.put(name, inner(name)));
+        node.propertyNames().forEach(name -> named.put(name, inner(name)));
         return named;
     }
 
@@ -87,7 +87,7 @@ record ConfigMapping(JsonNode node, String where) {
 
     Set<String> texts(String name) {
         Set<String> texts = new HashSet<>();
-        items(name).forEach(item -> texts.add(item.asText()));
+        items(name).forEach(item -> texts.add(item.asString("")));
         return texts;
     }
 

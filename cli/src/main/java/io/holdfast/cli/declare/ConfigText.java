@@ -1,6 +1,5 @@
 package io.holdfast.cli.declare;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.Positions;
 import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
@@ -24,6 +23,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Settings of topics and groups in the form that people write: names with hyphens, and values such as 7d, 10GiB and keyed. This class reads
@@ -130,9 +130,9 @@ public final class ConfigText {
                             : "write one, or remove the line"));
         }
         if (type == String.class) {
-            return node.asText();
+            return node.asString("");
         }
-        String text = node.asText().trim();
+        String text = node.asString("").trim();
         boolean isNone = text.equalsIgnoreCase(NONE);
         try {
             if (type == boolean.class) {
@@ -168,7 +168,7 @@ public final class ConfigText {
 
     /** A list replaces the whole earlier one. */
     private static List<String> list(JsonNode node, String place) {
-        if (!node.isArray() && !node.asText().equalsIgnoreCase(NONE)) {
+        if (!node.isArray() && !node.asString("").equalsIgnoreCase(NONE)) {
             throw new ConfigException(place + ": write a list, such as [\"orders.>\"], or none");
         }
         List<String> texts = new ArrayList<>();
@@ -176,14 +176,14 @@ public final class ConfigText {
             if (!one.isValueNode() || one.isNull()) {
                 throw new ConfigException(place + ": expected a single value as each item");
             }
-            texts.add(one.asText());
+            texts.add(one.asString(""));
         }
         return texts;
     }
 
     /** A mapping replaces the whole earlier one. */
     private static Map<String, String> texts(JsonNode node, String place) {
-        if (!node.isObject() && !node.asText().equalsIgnoreCase(NONE)) {
+        if (!node.isObject() && !node.asString("").equalsIgnoreCase(NONE)) {
             throw new ConfigException(place + ": write NAME: VALUE below it, one per line, or none");
         }
         Map<String, String> texts = new LinkedHashMap<>();
@@ -191,7 +191,7 @@ public final class ConfigText {
             if (!one.getValue().isValueNode() || one.getValue().isNull()) {
                 throw new ConfigException(place + ": " + one.getKey() + ": expected a single value");
             }
-            texts.put(one.getKey(), one.getValue().asText());
+            texts.put(one.getKey(), one.getValue().asString(""));
         });
         return texts;
     }

@@ -1,9 +1,5 @@
 package io.holdfast.cli.declare;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.client.Binding;
 import io.holdfast.client.Binding.DestinationType;
 import io.holdfast.client.Exchange;
@@ -13,6 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Declarations in a file for {@code holdfast apply}, and in a backup:
@@ -189,7 +189,7 @@ public final class DeclarationText {
                 .forEach(setting -> text.append(", " + setting.getKey() + " ")
                         .append(
                                 setting.getValue().isValueNode()
-                                        ? setting.getValue().asText()
+                                        ? setting.getValue().asString("")
                                         : setting.getValue()));
         return text.toString();
     }

@@ -1,6 +1,5 @@
 package io.holdfast.cli.declare;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.RemoteStorage;
@@ -25,6 +24,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The changes that make a cluster match a file. They do not affect what the file does not name. */
 final class DeclaredChanges {

@@ -1,7 +1,5 @@
 package io.holdfast.cli.declare;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.AnyReplicaOption;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
@@ -24,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Prints the topics, groups and declarations of a cluster. */
 @Command(

@@ -1,6 +1,5 @@
 package io.holdfast.cli.declare;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 import io.holdfast.cli.declare.DeclaredChanges.Change;
 import io.holdfast.cli.security.Grantees;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The changes after which the users and roles of a file have exactly its roles, limits and permissions. */
 final class GranteeChanges {
@@ -67,8 +67,8 @@ final class GranteeChanges {
         ObjectNode now = GranteeText.settings(after);
         ObjectNode earlier = before == null ? now.objectNode() : GranteeText.settings(before);
         Set<String> keys = new TreeSet<>();
-        now.fieldNames().forEachRemaining(keys::add);
-        earlier.fieldNames().forEachRemaining(keys::add);
+        now.propertyNames().forEach(keys::add);
+        earlier.propertyNames().forEach(keys::add);
         for (String key : keys) {
             if (!now.path(key).equals(earlier.path(key))) {
                 text.append(", ")

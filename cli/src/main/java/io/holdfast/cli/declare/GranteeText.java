@@ -1,8 +1,5 @@
 package io.holdfast.cli.declare;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 import io.holdfast.client.Grantee;
 import io.holdfast.client.Grantee.Account;
@@ -24,6 +21,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A user or a role in a {@link ClusterFile}. The file has no secrets.
@@ -56,7 +56,7 @@ final class GranteeText {
     static Grantee read(String name, ObjectNode text, @Nullable Grantee present, String where) {
         boolean isRole = name.startsWith(Grantee.ROLE);
         List<String> known = isRole ? List.of(PERMISSIONS) : OF_USER;
-        text.fieldNames().forEachRemaining(key -> {
+        text.propertyNames().forEach(key -> {
             if (!known.contains(key)) {
                 throw new ConfigException(
                         where + ": there is no setting '" + key + "'; there are " + String.join(", ", known));
@@ -79,7 +79,7 @@ final class GranteeText {
     }
 
     private static Account account(ObjectNode text, Account before) {
-        String issuer = text.hasNonNull(ISSUER) ? text.get(ISSUER).asText() : before.issuer();
+        String issuer = text.hasNonNull(ISSUER) ? text.get(ISSUER).asString("") : before.issuer();
         List<String> roles = texts(text, ROLES);
         if (!issuer.isEmpty() && !roles.isEmpty()) {
             throw new IllegalArgumentException("leave out the roles: the tokens of " + issuer + " set them");
@@ -104,7 +104,7 @@ final class GranteeText {
 
     private static long number(ObjectNode text, String key, ToLongFunction<String> parser) {
         try {
-            return text.hasNonNull(key) ? parser.applyAsLong(text.get(key).asText()) : 0;
+            return text.hasNonNull(key) ? parser.applyAsLong(text.get(key).asString("")) : 0;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(key + ": " + e.getMessage(), e);
         }
@@ -114,11 +114,11 @@ final class GranteeText {
         JsonNode value = text.path(key);
         List<String> items = new ArrayList<>();
         for (JsonNode item : value.isArray() ? value : List.of(value)) {
-            if (item.isContainerNode()) {
+            if (item.isContainer()) {
                 throw new IllegalArgumentException(key + ": write a list of texts");
             }
-            if (!item.isNull() && !item.asText().isEmpty()) {
-                items.add(item.asText());
+            if (!item.isNull() && !item.asString("").isEmpty()) {
+                items.add(item.asString(""));
             }
         }
         return items;

@@ -1,11 +1,5 @@
 package io.holdfast.cli.declare;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.holdfast.cli.ShellWords;
 import io.holdfast.cli.declare.Declarations.Name;
 import io.holdfast.cli.declare.RabbitPolicies.Folded;
@@ -25,6 +19,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Reads the definitions that RabbitMQ exports, of a cluster or of one virtual host. Messages never show the values of users and parameters,
@@ -86,10 +85,9 @@ final class RabbitDefinitions {
             return JsonMapper.builder()
                     .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_TRAILING_COMMA)
                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                     .build()
                     .readTree(text);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             String line =
                     e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
             String cause = e.getOriginalMessage()
@@ -148,7 +146,7 @@ final class RabbitDefinitions {
             if (only == null || only.equals(name)) {
                 declarations.namespaces().add(name);
                 String inMetadata =
-                        host.node().at("/metadata/default_queue_type").asText();
+                        host.node().at("/metadata/default_queue_type").asString("");
                 defaultQueueTypes.put(name, host.text("default_queue_type", inMetadata));
             }
         }
@@ -250,7 +248,7 @@ final class RabbitDefinitions {
         boolean takesDefault = queue.durable() && !queue.autoDelete();
         return Stream.of(
                         entry.text("type", ""),
-                        entry.node().path("arguments").path(QUEUE_TYPE).asText(""),
+                        entry.node().path("arguments").path(QUEUE_TYPE).asString(""),
                         takesDefault ? defaultQueueTypes.getOrDefault(queue.namespace(), "") : "")
                 .filter(type -> !type.isEmpty() && !type.equals("undefined") && !type.equals("null"))
                 .findFirst()

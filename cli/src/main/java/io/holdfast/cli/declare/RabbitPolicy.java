@@ -1,8 +1,5 @@
 package io.holdfast.cli.declare;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Longs;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.text.WatchedText;
@@ -13,6 +10,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A policy in RabbitMQ's definitions.
@@ -103,7 +103,7 @@ record RabbitPolicy(
             if (!definition.isArray() || !pair.isArray() || pair.size() != 2) {
                 return definition;
             }
-            mapping.set(pair.get(0).asText(), pair.get(1));
+            mapping.set(pair.get(0).asString(""), pair.get(1));
         }
         return definition.isArray() ? mapping : definition;
     }

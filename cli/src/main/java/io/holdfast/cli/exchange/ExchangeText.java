@@ -1,7 +1,5 @@
 package io.holdfast.cli.exchange;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.Table;
 import io.holdfast.cli.declare.ArgumentText;
 import io.holdfast.client.Binding;
@@ -15,6 +13,8 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Prints lists of exchanges, bindings and declared queues. */
 final class ExchangeText {

@@ -1,12 +1,12 @@
 package io.holdfast.cli.exchange;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.OutputForm;
 import io.holdfast.cli.Table;
 import java.util.List;
 import java.util.function.Function;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 /** How to print a list. */
 public final class Listing {

@@ -1,15 +1,14 @@
 package io.holdfast.cli.exchange;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.declare.ArgumentText;
 import io.holdfast.node.config.YamlFile;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads options of the form NAME=VALUE whose values have types. */
 final class TypedArguments {
@@ -32,10 +31,8 @@ final class TypedArguments {
             return new YamlFile.Plain(text);
         }
         try {
-            return new ObjectMapper()
-                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                    .readTree(text);
-        } catch (JsonProcessingException e) {
+            return new ObjectMapper().readTree(text);
+        } catch (JacksonException e) {
             throw new IllegalArgumentException(
                     where + ": write valid JSON, or put text in double quotes: '" + text + "' is neither", e);
         }

@@ -1,10 +1,5 @@
 package io.holdfast.cli.input;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.CharMatcher;
 import io.holdfast.cli.input.CsvOptions.DecimalMark;
 import io.holdfast.node.schema.format.FieldKind;
@@ -18,6 +13,11 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Converts cells to the kinds of value that a schema takes. A cell that is none of them stays text, and the schema says what it expects.
@@ -50,7 +50,7 @@ record CsvCells(@Nullable DecimalMark mark, char separator, Set<String> columnsW
      */
     Optional<JsonNode> value(String column, String cell, Set<FieldKind> kinds) {
         if (kinds.contains(FieldKind.TEXT)) {
-            return Optional.of(TextNode.valueOf(cell));
+            return Optional.of(StringNode.valueOf(cell));
         }
         String text = CharMatcher.whitespace().trimFrom(cell);
         if (text.isEmpty()) {
@@ -60,8 +60,8 @@ record CsvCells(@Nullable DecimalMark mark, char separator, Set<String> columnsW
                 .or(() -> kinds.contains(FieldKind.BOOLEAN) ? truth(text) : Optional.empty())
                 .or(() -> kinds.contains(FieldKind.STRUCTURE) ? structure(text) : Optional.empty())
                 .or(() -> kinds.contains(FieldKind.DATE) || kinds.contains(FieldKind.TIMESTAMP)
-                        ? Optional.of(TextNode.valueOf(time(text)))
-                        : Optional.of(TextNode.valueOf(cell)));
+                        ? Optional.of(StringNode.valueOf(time(text)))
+                        : Optional.of(StringNode.valueOf(cell)));
     }
 
     private Optional<JsonNode> number(String column, String text, Set<FieldKind> kinds) {

@@ -3,10 +3,6 @@ package io.holdfast.cli.input;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.base.CharMatcher;
 import io.holdfast.cli.input.CsvRows.Row;
 import io.holdfast.client.ProducerRecord;
@@ -21,6 +17,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** CSV. The value of a record is a JSON object with the cells of a row, each as the text that was typed, or with the type of its field in the schema. */
 public final class CsvInput implements RecordInput {
@@ -216,7 +216,7 @@ public final class CsvInput implements RecordInput {
                 whole.contains(FieldKind.STRUCTURE) && !whole.contains(FieldKind.TEXT) && !cell.startsWith("{");
         String field = schema.field(column);
         JsonNode value =
-                typed.value(column, cell, isField ? schema.kinds(field) : whole).orElse(TextNode.valueOf(cell));
+                typed.value(column, cell, isField ? schema.kinds(field) : whole).orElse(StringNode.valueOf(cell));
         return (isField ? JsonNodeFactory.instance.objectNode().<JsonNode>set(field, value) : value).toString();
     }
 

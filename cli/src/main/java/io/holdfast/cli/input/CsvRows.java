@@ -2,12 +2,6 @@ package io.holdfast.cli.input;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.dataformat.csv.CsvFactory;
-import com.fasterxml.jackson.dataformat.csv.CsvParser;
-import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import java.io.BufferedReader;
 import java.io.FilterReader;
 import java.io.IOException;
@@ -20,6 +14,15 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.dataformat.csv.CsvFactory;
+import tools.jackson.dataformat.csv.CsvMapper;
+import tools.jackson.dataformat.csv.CsvReadFeature;
+import tools.jackson.dataformat.csv.CsvSchema;
 
 /** Splits CSV into rows and cells. Each character of a cell stands for one byte, so a row in a wrong encoding does not affect others. */
 final class CsvRows {
@@ -36,7 +39,7 @@ final class CsvRows {
     private static final int PREVIEW_CHARACTERS = 8_192;
 
     private final InputDestination to;
-    private final CsvParser parser;
+    private final JsonParser parser;
     private final boolean knowsSeparator;
     private final char columnSeparator;
     /** Whether the first row has a blank after each separator, as in typed files. Blanks around cells are then not part of them. */
@@ -72,16 +75,16 @@ final class CsvRows {
         parser = newParser(new RowLimit(in));
     }
 
-    private CsvParser newParser(Reader in) throws IOException {
-        CsvParser created = CsvFactory.builder()
+    private JsonParser newParser(Reader in) {
+        CsvFactory factory = CsvFactory.builder()
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxStringLength(Integer.MAX_VALUE)
                         .build())
-                .configure(CsvParser.Feature.TRIM_SPACES, isPadded)
-                .build()
+                .configure(CsvReadFeature.TRIM_SPACES, isPadded)
+                .build();
+        return new CsvMapper(factory)
+                .reader(CsvSchema.emptySchema().withColumnSeparator(columnSeparator))
                 .createParser(in);
-        created.setSchema(CsvSchema.emptySchema().withColumnSeparator(columnSeparator));
-        return created;
     }
 
     private static boolean hasBlankAfterEach(char separator, String row) {
@@ -110,11 +113,11 @@ final class CsvRows {
     /** The cells of the first rows, as far as they have arrived and are valid. The last row may be incomplete. */
     List<List<String>> preview() throws IOException {
         List<List<String>> rows = new ArrayList<>();
-        try (CsvParser early = newParser(new StringReader(start))) {
+        try (JsonParser early = newParser(new StringReader(start))) {
             while (early.nextToken() != null) {
                 rows.add(cells(early));
             }
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             // reported when its row is read
         }
         return rows;
@@ -199,7 +202,9 @@ final class CsvRows {
                 return null;
             }
             cells = cells(parser);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        } catch (JacksonException e) {
             throw stopped("close each quote at the end of its column, and write a quote inside of quotes twice: "
                     + e.getOriginalMessage());
         }
@@ -208,13 +213,13 @@ final class CsvRows {
         return row;
     }
 
-    private List<String> cells(CsvParser from) throws IOException {
+    private List<String> cells(JsonParser from) throws IOException {
         List<String> cells = new ArrayList<>();
         while (from.nextToken() == JsonToken.VALUE_STRING) {
             if (cells.size() == COLUMNS_MAX) {
                 throw stopped("a row has at most " + COLUMNS_MAX + " columns");
             }
-            cells.add(from.getText());
+            cells.add(from.getString());
         }
         return cells;
     }

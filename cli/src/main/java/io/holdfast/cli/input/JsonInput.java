@@ -2,8 +2,6 @@ package io.holdfast.cli.input;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Bytes;
 import io.holdfast.cli.input.InputLines.Line;
 import io.holdfast.client.ProducerRecord;
@@ -18,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** JSON lines. A line is a record of the HTTP API, a request with such records, or a {@link PrintedRecord}. */
 public final class JsonInput implements RecordInput {
@@ -92,7 +92,7 @@ public final class JsonInput implements RecordInput {
     }
 
     private List<ProducerRecord> ofRequest(ObjectNode request) {
-        request.fieldNames().forEachRemaining(field -> {
+        request.propertyNames().forEach(field -> {
             if (!field.equals(RECORDS) && !field.equals(PARTITION)) {
                 throw new IllegalArgumentException("remove '" + field + "': only partition can be next to records");
             }
@@ -115,7 +115,7 @@ public final class JsonInput implements RecordInput {
         if (!request.hasNonNull(PARTITION)) {
             return to.partition();
         }
-        String text = request.path(PARTITION).asText();
+        String text = request.path(PARTITION).asString("");
         if (!text.matches("\\d{1,9}")) {
             throw new IllegalArgumentException("'partition' must be a whole number from 0");
         }
@@ -158,7 +158,7 @@ public final class JsonInput implements RecordInput {
     }
 
     private static long characters(JsonNode json) {
-        long characters = json.asText().length();
+        long characters = json.asString("").length();
         for (JsonNode part : json) {
             characters += characters(part);
         }

@@ -1,11 +1,11 @@
 package io.holdfast.cli.input;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The differences between a record as {@link io.holdfast.cli.RecordText#json} prints it, and as the HTTP API takes it. */
 final class PrintedRecord {
@@ -49,7 +49,7 @@ final class PrintedRecord {
             throw new IllegalArgumentException("give either time or eventTime");
         }
         try {
-            return Instant.parse(time.asText()).toEpochMilli();
+            return Instant.parse(time.asString("")).toEpochMilli();
         } catch (DateTimeException | ArithmeticException e) {
             record.set("eventTime", time); // the API knows more spellings, or explains the mistake
             return null;
@@ -77,7 +77,7 @@ final class PrintedRecord {
             throw wrongHeaders();
         }
         for (JsonNode one : headers) {
-            if (!(one instanceof ObjectNode header) || !header.path("name").isTextual()) {
+            if (!(one instanceof ObjectNode header) || !header.path("name").isString()) {
                 throw wrongHeaders();
             }
             renameBytes(header, "value");
@@ -102,7 +102,7 @@ final class PrintedRecord {
                 throw new IllegalArgumentException(
                         "give only one of " + name + ", " + name + "_base64 and " + name + "Base64");
             }
-            if (!base64.isTextual()) {
+            if (!base64.isString()) {
                 throw new IllegalArgumentException("'" + name + "_base64' must be a string");
             }
             object.set(name + "Base64", base64);

@@ -1,6 +1,5 @@
 package io.holdfast.cli.mirror;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The records of a demoted topic that its successor lacks: those after the forced promotion, and scheduled and prepared ones. */
 record DivergedRecords(HoldfastClient client, HoldfastClient successor, Lineage both) {

@@ -1,13 +1,13 @@
 package io.holdfast.cli.mirror;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.Table;
 import io.holdfast.cli.TimeSpans;
 import io.holdfast.client.MirrorStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The state of mirrors in words. */
 public final class StatusText {

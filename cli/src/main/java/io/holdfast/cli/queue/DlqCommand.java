@@ -1,6 +1,5 @@
 package io.holdfast.cli.queue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.cli.Arguments;
 import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
@@ -21,6 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.ObjectMapper;
 
 /** Dead letters of queue groups. */
 @Command(

@@ -1,7 +1,5 @@
 package io.holdfast.cli.queue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.Arguments;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
@@ -27,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Shows records of a queue group without leasing them. */
 @Command(

@@ -1,7 +1,5 @@
 package io.holdfast.cli.queue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.OutputException;
@@ -30,6 +28,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Queue groups: their settings and state, and their records one by one. */
 @Command(

@@ -2,10 +2,6 @@ package io.holdfast.cli.schema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.base.Enums;
 import io.holdfast.client.SchemaCompatibility;
 import io.holdfast.client.SchemaDefinition;
@@ -28,6 +24,10 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /** Reads a registry that has Confluent's REST API. It follows no redirect and prints no response, so its login stays secret. */
 final class ForeignRegistry {
@@ -67,7 +67,7 @@ final class ForeignRegistry {
             if (!page.isArray()) {
                 throw unexpected("/subjects");
             }
-        } while (names.addAll(page.valueStream().map(JsonNode::asText).toList()));
+        } while (names.addAll(page.valueStream().map(name -> name.asString("")).toList()));
         return names;
     }
 
@@ -83,9 +83,9 @@ final class ForeignRegistry {
         List<JsonNode> versions = new ArrayList<>();
         for (int number : all) {
             JsonNode one = get(path + "/" + number + "?deleted=true");
-            if (!one.path("schema").isTextual()
-                    || one.path("id").asInt() < 1
-                    || one.path("version").asInt() != number) {
+            if (!one.path("schema").isString()
+                    || one.path("id").asInt(0) < 1
+                    || one.path("version").asInt(0) != number) {
                 throw unexpected(path + "/" + number);
             }
             versions.add(one);
@@ -103,9 +103,9 @@ final class ForeignRegistry {
                     config.hasNonNull("compatibilityLevel")
                             ? known(
                                     SchemaCompatibility.class,
-                                    config.path("compatibilityLevel").asText())
+                                    config.path("compatibilityLevel").asString(""))
                             : null,
-                    config.hasNonNull("normalize") ? config.path("normalize").asBoolean() : null,
+                    config.hasNonNull("normalize") ? config.path("normalize").asBoolean(false) : null,
                     null);
             return new Subject(
                     name,
@@ -123,19 +123,19 @@ final class ForeignRegistry {
     }
 
     private static SchemaVersion version(String subject, JsonNode one, List<Integer> live) {
-        int number = one.path("version").asInt();
+        int number = one.path("version").asInt(0);
         checkSupported(one, "version " + number);
         SchemaDefinition definition = new SchemaDefinition(
-                known(SchemaFormat.class, one.path("schemaType").asText("AVRO")),
-                one.path("schema").asText(),
+                known(SchemaFormat.class, one.path("schemaType").asString("AVRO")),
+                one.path("schema").asString(""),
                 one.path("references")
                         .valueStream()
                         .map(to -> new SchemaReference(
-                                to.path("name").asText(),
-                                to.path("subject").asText(),
-                                to.path("version").asInt()))
+                                to.path("name").asString(""),
+                                to.path("subject").asString(""),
+                                to.path("version").asInt(0)))
                         .toList());
-        return new SchemaVersion(subject, number, one.path("id").asInt(), definition, !live.contains(number));
+        return new SchemaVersion(subject, number, one.path("id").asInt(0), definition, !live.contains(number));
     }
 
     private static void checkSupported(JsonNode object, String what) {
@@ -147,9 +147,9 @@ final class ForeignRegistry {
     }
 
     private static boolean hasContent(JsonNode value) {
-        return value.isContainerNode()
+        return value.isContainer()
                 ? value.valueStream().anyMatch(ForeignRegistry::hasContent)
-                : !value.asText("").isEmpty();
+                : !value.asString("").isEmpty();
     }
 
     private static <E extends Enum<E>> E known(Class<E> type, String name) {
@@ -159,7 +159,7 @@ final class ForeignRegistry {
     }
 
     private List<Integer> numbers(String path) throws IOException {
-        return get(path).valueStream().map(JsonNode::asInt).sorted().toList();
+        return get(path).valueStream().map(number -> number.asInt(0)).sorted().toList();
     }
 
     /** A missing node for the status 404. */
@@ -214,7 +214,7 @@ final class ForeignRegistry {
         }
         try {
             return json.readTree(body);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw unexpected(path);
         }
     }

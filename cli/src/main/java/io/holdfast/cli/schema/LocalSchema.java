@@ -1,6 +1,5 @@
 package io.holdfast.cli.schema;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.holdfast.client.ResolvedSchema;
 import io.holdfast.client.SchemaDefinition;
 import io.holdfast.client.SchemaVersion;
@@ -9,6 +8,7 @@ import io.holdfast.node.schema.format.ParsedSchema;
 import io.holdfast.node.schema.format.SchemaException;
 import io.holdfast.record.SchemaFraming;
 import io.holdfast.v1.SchemaFormat;
+import tools.jackson.core.JacksonException;
 
 /**
  * A schema of the registry that this process has parsed.
@@ -40,7 +40,7 @@ record LocalSchema(SchemaVersion version, ParsedSchema parsed, int characters) {
         } catch (SchemaException e) {
             String problem = String.valueOf(e.getMessage());
             throw new IllegalArgumentException(
-                    e.getCause() instanceof JsonProcessingException
+                    e.getCause() instanceof JacksonException
                             ? "write JSON on one line, as jq -c does: " + problem.replace(" at line 1, ", " at ")
                             : "version " + version.version() + " of " + version.subject() + " refuses it: " + problem,
                     e);

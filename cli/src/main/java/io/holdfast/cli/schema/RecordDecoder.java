@@ -2,8 +2,6 @@ package io.holdfast.cli.schema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import io.holdfast.cli.RecordText;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.ReceivedMessage;
@@ -19,6 +17,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /** Shows typed keys and values as JSON. Bytes that it cannot decode stay as they are. For one thread. */
 public final class RecordDecoder {

@@ -1,8 +1,5 @@
 package io.holdfast.cli.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Table;
 import io.holdfast.cli.exchange.Listing;
@@ -17,6 +14,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code holdfast schema config}. */
 @Command(
@@ -89,6 +89,6 @@ final class SchemaConfigCommand implements Runnable {
                 List.of(object),
                 one -> one,
                 new Table("COMPATIBILITY", "NORMALIZE", "MODE"),
-                one -> one.valueStream().<Object>map(JsonNode::asText).toList());
+                one -> one.valueStream().<Object>map(JsonNode::asString).toList());
     }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.cli.session;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.Arguments;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.OutputForm;
@@ -10,6 +9,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 /** How to print a list that can be long. JSON is printed page by page, so its length is not limited. */
 final class Paging {

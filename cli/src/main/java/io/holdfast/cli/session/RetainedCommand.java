@@ -1,7 +1,5 @@
 package io.holdfast.cli.session;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.cli.Output;
@@ -22,6 +20,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The retained messages of MQTT. */
 @Command(

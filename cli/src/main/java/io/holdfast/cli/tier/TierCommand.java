@@ -1,6 +1,5 @@
 package io.holdfast.cli.tier;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Strings;
 import io.holdfast.cli.CommandGroup;
 import io.holdfast.cli.ConnectOptions;
@@ -20,6 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.ObjectMapper;
 
 /** Chooses and shows the store to which topics move their older records. */
 @Command(name = "tier", description = "Moves the older records of topics to a bucket or a shared folder.")

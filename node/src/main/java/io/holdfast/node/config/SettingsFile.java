@@ -1,6 +1,5 @@
 package io.holdfast.node.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -8,6 +7,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.StringJoiner;
+import tools.jackson.databind.JsonNode;
 
 /** The settings in the YAML file of a node, from all its documents. */
 final class SettingsFile {
@@ -54,14 +54,14 @@ final class SettingsFile {
 
     private String text(String key, JsonNode value) {
         if (!value.isArray()) {
-            return value.isNull() ? "" : value.asText();
+            return value.isNull() ? "" : value.asString("");
         }
         StringJoiner items = new StringJoiner(",");
         for (JsonNode item : value) {
-            if (!item.isTextual()) {
+            if (!item.isString()) {
                 throw new ConfigException(file + ": " + key + ": each item of the list must be a single value");
             }
-            items.add(item.asText());
+            items.add(item.asString(""));
         }
         return items.toString();
     }

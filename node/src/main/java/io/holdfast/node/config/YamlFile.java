@@ -1,10 +1,5 @@
 package io.holdfast.node.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,20 +7,26 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.error.Mark;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
-import org.yaml.snakeyaml.events.AliasEvent;
-import org.yaml.snakeyaml.events.CollectionStartEvent;
-import org.yaml.snakeyaml.events.Event;
-import org.yaml.snakeyaml.events.NodeEvent;
-import org.yaml.snakeyaml.events.ScalarEvent;
-import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.parser.Parser;
-import org.yaml.snakeyaml.parser.ParserImpl;
-import org.yaml.snakeyaml.reader.ReaderException;
-import org.yaml.snakeyaml.reader.StreamReader;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.common.Anchor;
+import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.NodeEvent;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.parser.Parser;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Reads YAML strictly. Each value is null or its text as written, because only the setting knows whether {@code no} or {@code 010} is a
@@ -54,11 +55,11 @@ public final class YamlFile {
 
     private final Parser events;
     private final String name;
-    private final Map<String, JsonNode> anchors = new HashMap<>();
+    private final Map<Anchor, JsonNode> anchors = new HashMap<>();
     private int values;
 
     /** Text that was written without quotes. Where a value can have any type, {@code 5} is a number and {@code "5"} is not. */
-    public static final class Plain extends TextNode {
+    public static final class Plain extends StringNode {
         private static final long serialVersionUID = 1;
 
         public Plain(String text) {
@@ -67,9 +68,9 @@ public final class YamlFile {
     }
 
     private YamlFile(String text, String name) {
-        LoaderOptions options = new LoaderOptions();
-        options.setCodePointLimit(MEBIBYTES_MAX << 20);
-        this.events = new ParserImpl(new StreamReader(text), options);
+        LoadSettings settings =
+                LoadSettings.builder().setCodePointLimit(MEBIBYTES_MAX << 20).build();
+        this.events = new ParserImpl(settings, new StreamReader(settings, text));
         this.name = name;
     }
 
@@ -83,13 +84,12 @@ public final class YamlFile {
         YamlFile file = new YamlFile(text, name);
         try {
             return file.documents();
-        } catch (MarkedYAMLException e) {
-            String start = e.getContextMark() == null
-                    ? ""
-                    : " (" + e.getContext() + " from line " + line(e.getContextMark()) + ")";
-            throw file.wrong(
-                    e.getProblemMark(),
-                    "not valid YAML: " + e.getProblem() + start + falseSpace(text, e.getProblemMark()));
+        } catch (MarkedYamlEngineException e) {
+            String start = e.getContextMark()
+                    .map(mark -> " (" + e.getContext() + " from line " + line(mark) + ")")
+                    .orElse("");
+            Mark at = e.getProblemMark().orElseThrow();
+            throw file.wrong(at, "not valid YAML: " + e.getProblem() + start + falseSpace(text, at));
         } catch (ReaderException e) {
             long line = 1
                     + text.codePoints()
@@ -98,7 +98,7 @@ public final class YamlFile {
                             .count();
             throw new ConfigException(String.format(
                     Locale.ROOT, "%s, line %d: remove the invisible character U+%04X", name, line, e.getCodePoint()));
-        } catch (YAMLException e) {
+        } catch (YamlEngineException e) {
             throw new ConfigException(name + " is not valid YAML: " + e.getMessage());
         }
     }
@@ -115,8 +115,8 @@ public final class YamlFile {
     private List<ObjectNode> documents() {
         List<ObjectNode> documents = new ArrayList<>();
         while (!events.checkEvent(Event.ID.StreamEnd)) {
-            if (events.getEvent().is(Event.ID.DocumentStart)) {
-                Mark start = events.peekEvent().getStartMark();
+            if (events.next().getEventId() == Event.ID.DocumentStart) {
+                Mark start = events.peekEvent().getStartMark().orElseThrow();
                 JsonNode root = value(0);
                 if (root instanceof ObjectNode mapping) {
                     documents.add(mapping);
@@ -129,12 +129,12 @@ public final class YamlFile {
     }
 
     private JsonNode value(int depth) {
-        NodeEvent event = (NodeEvent) events.getEvent();
-        Mark at = event.getStartMark();
-        if (event instanceof AliasEvent) {
-            JsonNode anchored = anchors.get(event.getAnchor());
+        NodeEvent event = (NodeEvent) events.next();
+        Mark at = event.getStartMark().orElseThrow();
+        if (event instanceof AliasEvent alias) {
+            JsonNode anchored = anchors.get(alias.getAlias());
             if (anchored == null) {
-                throw wrong(at, "no value before it has the anchor &" + event.getAnchor());
+                throw wrong(at, "no value before it has the anchor &" + alias.getAlias());
             }
             countAll(anchored, depth, at);
             return anchored.deepCopy();
@@ -142,21 +142,20 @@ public final class YamlFile {
         count(depth, at);
         JsonNode value;
         if (event instanceof ScalarEvent scalar) {
-            checkTag(scalar.getTag(), at);
-            boolean isNull = scalar.getTag() == null
+            String tag = scalar.getTag().orElse(null);
+            checkTag(tag, at);
+            boolean isNull = tag == null
                     ? scalar.isPlain() && NULLS.contains(scalar.getValue())
-                    : scalar.getTag().equals(Tag.NULL.getValue());
-            boolean isPlain = scalar.isPlain() && !Tag.STR.getValue().equals(scalar.getTag());
+                    : tag.equals(Tag.NULL.getValue());
+            boolean isPlain = scalar.isPlain() && !Tag.STR.getValue().equals(tag);
             value = isNull
                     ? NODES.nullNode()
-                    : isPlain ? new Plain(scalar.getValue()) : NODES.textNode(scalar.getValue());
+                    : isPlain ? new Plain(scalar.getValue()) : NODES.stringNode(scalar.getValue());
         } else {
-            checkTag(((CollectionStartEvent) event).getTag(), at);
-            value = event.is(Event.ID.MappingStart) ? mapping(depth + 1) : list(depth + 1);
+            checkTag(((CollectionStartEvent) event).getTag().orElse(null), at);
+            value = event.getEventId() == Event.ID.MappingStart ? mapping(depth + 1) : list(depth + 1);
         }
-        if (event.getAnchor() != null) {
-            anchors.put(event.getAnchor(), value);
-        }
+        event.getAnchor().ifPresent(anchor -> anchors.put(anchor, value));
         return value;
     }
 
@@ -165,7 +164,7 @@ public final class YamlFile {
         while (!events.checkEvent(Event.ID.SequenceEnd)) {
             list.add(value(depth));
         }
-        events.getEvent();
+        events.next();
         return list;
     }
 
@@ -173,15 +172,13 @@ public final class YamlFile {
         ObjectNode mapping = NODES.objectNode();
         Map<String, Integer> lines = new HashMap<>();
         while (!events.checkEvent(Event.ID.MappingEnd)) {
-            Event event = events.getEvent();
-            Mark at = event.getStartMark();
+            Event event = events.next();
+            Mark at = event.getStartMark().orElseThrow();
             if (!(event instanceof ScalarEvent key)) {
                 throw wrong(at, "a name before a colon must be plain text");
             }
-            checkTag(key.getTag(), at);
-            if (key.getAnchor() != null) {
-                anchors.put(key.getAnchor(), NODES.textNode(key.getValue()));
-            }
+            checkTag(key.getTag().orElse(null), at);
+            key.getAnchor().ifPresent(anchor -> anchors.put(anchor, NODES.stringNode(key.getValue())));
             Integer first = lines.put(key.getValue(), line(at));
             if (first != null) {
                 throw wrong(at, "'" + key.getValue() + "' is already in line " + first + ": write it only once");
@@ -192,7 +189,7 @@ public final class YamlFile {
                 mapping.set(key.getValue(), value(depth));
             }
         }
-        events.getEvent();
+        events.next();
         return mapping;
     }
 

@@ -1,20 +1,17 @@
 package io.holdfast.node.gateway;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.JsonGateway.Response;
 import io.holdfast.node.message.TypedValues;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Reads the requests of a {@link JsonGateway} within limits, and writes its responses. Any thread. */
 public final class JsonBodies {
@@ -22,22 +19,17 @@ public final class JsonBodies {
     private static final int TOKENS_MAX = 300_000;
 
     private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxNestingDepth(TypedValues.DEPTH_MAX)
-                            .maxTokenCount(TOKENS_MAX)
-                            .build())
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(TypedValues.DEPTH_MAX)
+                    .maxTokenCount(TOKENS_MAX)
                     .build())
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+            .build());
 
     private JsonBodies() {}
 
     public static Response response(int status, Object value) {
         ByteString.Output out = ByteString.newOutput();
-        try {
-            MAPPER.writeValue(out, value);
-        } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot be written", e);
-        }
+        MAPPER.writeValue(out, value);
         return new Response(status, out.toByteString(), Map.of());
     }
 
@@ -52,8 +44,8 @@ public final class JsonBodies {
         } catch (StreamConstraintsException e) {
             throw Refusal.invalid(
                     "send at most " + TOKENS_MAX + " names and values, in " + TypedValues.DEPTH_MAX + " levels");
-        } catch (IOException e) {
-            JsonLocation at = e instanceof JsonProcessingException syntax ? syntax.getLocation() : null;
+        } catch (JacksonException e) {
+            TokenStreamLocation at = e.getLocation();
             throw Refusal.invalid("not_json: correct the body"
                     + (at == null ? "" : " in line " + at.getLineNr() + ", column " + at.getColumnNr()));
         }
@@ -61,7 +53,7 @@ public final class JsonBodies {
 
     /** False if it is missing. Some clients send flags as texts. */
     public static boolean flag(JsonNode object, String name) {
-        String text = object.path(name).asText("false");
+        String text = object.hasNonNull(name) ? object.get(name).asString("") : "false";
         if (!text.equals("true") && !text.equals("false")) {
             throw Refusal.invalid("not_boolean: set " + name + " to true or false");
         }

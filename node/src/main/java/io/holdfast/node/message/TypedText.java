@@ -1,14 +1,8 @@
 package io.holdfast.node.message;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.TypedValue;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -16,6 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Writes a typed value as text that readers without types understand, and its type as letters that bring the value back. A list or table
@@ -32,7 +31,7 @@ final class TypedText {
     private static final char LIST = 'A';
     private static final char TABLE = 'F';
     private static final Pattern DECIMAL = Pattern.compile("-?[0-9]{1,10}(\\.[0-9]{1,255})?");
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String letters;
     private int next;
@@ -48,8 +47,6 @@ final class TypedText {
             ByteString.Output bytes = ByteString.newOutput();
             try (JsonGenerator json = JSON.createGenerator(bytes)) {
                 write(value, letters, json, 1);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
             }
             return bytes.toByteString();
         }
@@ -62,8 +59,7 @@ final class TypedText {
         };
     }
 
-    private static void write(TypedValue value, StringBuilder letters, JsonGenerator json, int depth)
-            throws IOException {
+    private static void write(TypedValue value, StringBuilder letters, JsonGenerator json, int depth) {
         if ((value.hasList() || value.hasTable()) && depth > TypedValues.DEPTH_MAX) {
             throw Refusal.invalid("nest lists and tables at most " + TypedValues.DEPTH_MAX + " deep");
         }
@@ -81,7 +77,7 @@ final class TypedText {
                 json.writeStartObject();
                 for (Map.Entry<String, TypedValue> field :
                         value.getTable().getFieldsMap().entrySet()) {
-                    json.writeFieldName(field.getKey());
+                    json.writeName(field.getKey());
                     write(field.getValue(), letters, json, depth + 1);
                 }
                 json.writeEndObject();
@@ -155,13 +151,13 @@ final class TypedText {
                 case BINARY -> TypedValue.newBuilder().setBinary(text).build();
                 default -> parse(letter, text.toStringUtf8());
             };
-        } catch (IOException | IllegalArgumentException | ArithmeticException e) {
+        } catch (JacksonException | IllegalArgumentException | ArithmeticException e) {
             next = letters.length();
             return TypedValues.of(text);
         }
     }
 
-    private TypedValue read(JsonParser json, int depth) throws IOException {
+    private TypedValue read(JsonParser json, int depth) {
         JsonToken token = json.currentToken();
         require(token != null && next < letters.length());
         char letter = letters.charAt(next++);
@@ -176,14 +172,14 @@ final class TypedText {
         if (letter == TABLE) {
             require(token == JsonToken.START_OBJECT && depth <= TypedValues.DEPTH_MAX);
             Map<String, TypedValue> fields = new LinkedHashMap<>();
-            for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+            for (String name = json.nextName(); name != null; name = json.nextName()) {
                 json.nextToken();
                 fields.put(name, read(json, depth + 1));
             }
             return TypedValues.of(fields);
         }
         require(json.currentToken().isScalarValue());
-        String text = json.getText();
+        String text = json.getString();
         return switch (letter) {
             case TEXT -> TypedValues.of(text);
             case RAW_TEXT -> TypedValues.of(unbase64(text));

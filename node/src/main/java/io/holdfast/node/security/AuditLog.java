@@ -1,7 +1,5 @@
 package io.holdfast.node.security;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.node.request.Audit;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.Principal;
@@ -14,6 +12,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Records each refused request and each administrative request, with its sender: one line of JSON each, to the logger

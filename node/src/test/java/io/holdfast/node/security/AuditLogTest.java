@@ -2,7 +2,6 @@ package io.holdfast.node.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.Action;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.event.EventRecordingLogger;
 import org.slf4j.event.SubstituteLoggingEvent;
 import org.slf4j.helpers.SubstituteLogger;
+import tools.jackson.databind.ObjectMapper;
 
 class AuditLogTest {
     private final Queue<SubstituteLoggingEvent> lines = new ArrayDeque<>();
@@ -33,7 +33,7 @@ class AuditLogTest {
         String line = written(name);
 
         assertThat(line).matches("[ -~\u00fc]*");
-        assertThat(new ObjectMapper().readTree(line).get("needs").get(0).asText())
+        assertThat(new ObjectMapper().readTree(line).get("needs").get(0).asString())
                 .isEqualTo("delete topic '" + name + "'");
     }
 

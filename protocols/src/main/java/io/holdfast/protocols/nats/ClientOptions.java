@@ -1,13 +1,11 @@
 package io.holdfast.protocols.nats;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import io.holdfast.node.gateway.Logins;
 import io.holdfast.protocols.nats.headers.HeaderSupport;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The options of NATS's CONNECT command.
@@ -27,8 +25,7 @@ record ClientOptions(
     /** Those of a client that has sent no CONNECT. */
     static final ClientOptions DEFAULT = new ClientOptions(true, true, true, false, false, HeaderSupport.NONE);
 
-    private static final ObjectReader JSON =
-            new ObjectMapper().reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** @param authorization as in HTTP; null if the client has sent no credentials */
     record Connect(ClientOptions options, @Nullable String authorization, String name, String library) {}
@@ -67,7 +64,7 @@ record ClientOptions(
                 throw new NatsProtocolError(NatsErrors.PARSER);
             }
             return fields;
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new NatsProtocolError(NatsErrors.PARSER);
         }
     }
@@ -82,6 +79,6 @@ record ClientOptions(
     }
 
     private static String text(JsonNode fields, String name) {
-        return fields.path(name).asText("");
+        return fields.path(name).asString("");
     }
 }

@@ -2,12 +2,12 @@ package io.holdfast.protocols.nats;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.net.HostAndPort;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.protocols.nats.jetstream.JetStream;
 import java.util.List;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The fields of NATS's INFO that are the same for all clients of a node.

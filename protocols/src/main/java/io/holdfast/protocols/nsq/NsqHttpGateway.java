@@ -2,7 +2,6 @@ package io.holdfast.protocols.nsq;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Longs;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Serves the HTTP API of nsqd, and that of nsqlookupd. Any thread. */
 public final class NsqHttpGateway implements JsonGateway {

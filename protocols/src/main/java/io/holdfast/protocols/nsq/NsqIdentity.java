@@ -1,10 +1,10 @@
 package io.holdfast.protocols.nsq;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.holdfast.record.Truncation;
-import java.io.IOException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * What a client asks for in IDENTIFY.
@@ -32,30 +32,30 @@ record NsqIdentity(
         JsonNode json;
         try {
             json = JSON.readTree(body.newInput());
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw invalid("needs a body in JSON");
         }
-        if (json.path("sample_rate").asLong() != 0) {
+        if (json.path("sample_rate").asLong(0) != 0) {
             throw invalid("must not set sample_rate: Holdfast delivers each message");
         }
         return new NsqIdentity(
                 text(json, "client_id"),
                 text(json, "hostname"),
                 text(json, "user_agent"),
-                json.path("feature_negotiation").asBoolean(),
-                json.path("tls_v1").asBoolean(),
-                json.path("heartbeat_interval").asLong() == -1
+                json.path("feature_negotiation").asBoolean(false),
+                json.path("tls_v1").asBoolean(false),
+                json.path("heartbeat_interval").asLong(0) == -1
                         ? -1
                         : millis(json, "heartbeat_interval", DEFAULT.heartbeatMs, HEARTBEAT_MS_MAX),
                 millis(json, "msg_timeout", DEFAULT.timeoutMs, TIMEOUT_MS_MAX));
     }
 
     private static String text(JsonNode json, String field) {
-        return Truncation.abbreviate(json.path(field).asText(), TEXT_CHARACTERS_MAX);
+        return Truncation.abbreviate(json.path(field).asString(""), TEXT_CHARACTERS_MAX);
     }
 
     private static long millis(JsonNode json, String field, long ifZero, long max) {
-        long ms = json.path(field).asLong();
+        long ms = json.path(field).asLong(0);
         if (ms != 0 && (ms < MS_MIN || ms > max)) {
             throw invalid("needs a " + field + " from " + MS_MIN + " to " + max);
         }

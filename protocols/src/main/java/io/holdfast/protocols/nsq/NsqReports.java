@@ -1,8 +1,5 @@
 package io.holdfast.protocols.nsq;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.net.HostAndPort;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.gateway.GatewayContext;
@@ -16,6 +13,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Lists nodes, topics and channels in the JSON of nsqd and nsqlookupd. Any thread. */
 record NsqReports(GatewayContext gateway) {

@@ -1,8 +1,5 @@
 package io.holdfast.protocols.nsq;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.TopicView;
@@ -26,6 +23,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One answer to {@code /stats}. Tools add up the answers of all nsqd. So each node reports its own clients and what they did, but only one

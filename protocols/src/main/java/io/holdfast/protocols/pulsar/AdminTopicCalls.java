@@ -1,6 +1,5 @@
 package io.holdfast.protocols.pulsar;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.JsonBodies;
@@ -15,6 +14,7 @@ import io.holdfast.v1.TopicServiceGrpc;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /** The calls of the admin API about one topic. */
 final class AdminTopicCalls {
@@ -58,7 +58,7 @@ final class AdminTopicCalls {
 
     private static int count(AdminCall call) {
         return AdminCall.integer(
-                call.text().startsWith("{") ? call.json().path("partitions").asText() : call.text(),
+                call.text().startsWith("{") ? call.json().path("partitions").asString("") : call.text(),
                 "the number of partitions",
                 1);
     }
@@ -128,8 +128,8 @@ final class AdminTopicCalls {
 
     /** Pulsar's retention never deletes a message that a subscription has not acknowledged. */
     private static TopicConfig.Builder retention(JsonNode policy) {
-        long minutes = AdminCall.integer(policy.path(MINUTES).asText(), MINUTES, UNLIMITED);
-        long megabytes = AdminCall.integer(policy.path(MEGABYTES).asText(), MEGABYTES, UNLIMITED);
+        long minutes = AdminCall.integer(policy.path(MINUTES).asString(""), MINUTES, UNLIMITED);
+        long megabytes = AdminCall.integer(policy.path(MEGABYTES).asString(""), MEGABYTES, UNLIMITED);
         if ((minutes == 0) != (megabytes == 0)) {
             throw Refusal.invalid("set both limits to 0, or neither: -1 means no limit");
         }

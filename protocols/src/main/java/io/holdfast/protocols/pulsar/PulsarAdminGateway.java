@@ -1,6 +1,5 @@
 package io.holdfast.protocols.pulsar;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.node.gateway.GatewayContext;
@@ -14,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.pulsar.common.api.proto.ServerError;
+import tools.jackson.databind.JsonNode;
 
 /** Serves the part of Pulsar's admin API that applications use. Tenants and namespaces are only parts of the names of topics. Any thread. */
 public final class PulsarAdminGateway implements JsonGateway {
@@ -80,7 +80,7 @@ public final class PulsarAdminGateway implements JsonGateway {
     /** Tools send all policies, and leave those that are not set empty, false or below 1. */
     private static CompletableFuture<Response> createNamespace(AdminCall call) {
         call.json().forEachEntry((name, policy) -> {
-            if (!PLACEMENT.contains(name) && (policy.asLong() > 0 || hasValues(policy))) {
+            if (!PLACEMENT.contains(name) && (policy.asLong(0) > 0 || hasValues(policy))) {
                 throw PulsarError.unsupported("policies of namespaces, such as " + name);
             }
         });

@@ -2,9 +2,6 @@ package io.holdfast.protocols.pulsar;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.CaseFormat;
 import com.google.common.base.Enums;
 import com.google.common.primitives.Bytes;
@@ -18,6 +15,9 @@ import java.util.List;
 import org.apache.pulsar.common.api.proto.Schema;
 import org.apache.pulsar.common.api.proto.ServerError;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Translates between the schemas of commands and the registry's format PULSAR. A key and a value each have their size before them. */
 final class SchemaDefinitions {
@@ -40,7 +40,7 @@ final class SchemaDefinitions {
         if (schema.getType() == Schema.Type.KeyValue) {
             for (String part : List.of("key", "value")) {
                 json.putObject(part)
-                        .put("type", properties.path(part + ".schema.type").asText("BYTES"))
+                        .put("type", properties.path(part + ".schema.type").asString("BYTES"))
                         .put("schema", readSized(data));
             }
         } else {
@@ -73,7 +73,7 @@ final class SchemaDefinitions {
             throw PulsarError.unsupported("other formats than PULSAR for the schemas of Pulsar's topics");
         }
         JsonNode json = JsonBodies.parse(definition.getTextBytes().toByteArray());
-        String type = json.path("type").asText();
+        String type = json.path("type").asString("");
         schema.setType(
                 Enums.getIfPresent(Schema.Type.class, CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, type))
                         .toJavaUtil()
@@ -83,7 +83,7 @@ final class SchemaDefinitions {
                         ? Bytes.concat(sized(json.path("key")), sized(json.path("value")))
                         : data(json));
         json.path("properties")
-                .forEachEntry((name, value) -> schema.addProperty().setKey(name).setValue(value.asText()));
+                .forEachEntry((name, value) -> schema.addProperty().setKey(name).setValue(value.asString("")));
     }
 
     private static byte[] sized(JsonNode schema) {
@@ -92,6 +92,6 @@ final class SchemaDefinitions {
     }
 
     private static byte[] data(JsonNode schema) {
-        return schema.path("schema").asText().getBytes(UTF_8);
+        return schema.path("schema").asString("").getBytes(UTF_8);
     }
 }

@@ -1,9 +1,5 @@
 package io.holdfast.protocols.rocketmq;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.FieldMask;
 import io.holdfast.consensus.Refusal;
@@ -26,6 +22,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Creates, describes and deletes topics and groups. A tool sends each change to all brokers, so a repeated one succeeds. */
 record AdminCalls(GatewayContext gateway, RocketMqTopics topics) {
@@ -177,7 +177,7 @@ record AdminCalls(GatewayContext gateway, RocketMqTopics topics) {
     /** A group begins with its first consumer, and has the settings of its consumers. */
     private static CompletableFuture<Response> putGroup(RocketMqFrame request) {
         JsonNode config = request.json();
-        String group = RocketMqNames.group(config.path("groupName").asText());
+        String group = RocketMqNames.group(config.path("groupName").asString(""));
         if (!config.path("consumeEnable").asBoolean(true)) {
             throw RocketMqError.unsupported(
                     "consumeEnable=false: revoke the permissions on the group " + group + " instead");

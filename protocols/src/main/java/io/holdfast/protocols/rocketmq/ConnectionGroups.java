@@ -1,6 +1,5 @@
 package io.holdfast.protocols.rocketmq;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.ClientSocket;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
 
 /** The consumer groups in the last heartbeat of one connection. On its event loop. */
 final class ConnectionGroups {
@@ -58,7 +58,7 @@ final class ConnectionGroups {
         Set<String> gone = new HashSet<>(joined.keySet());
         RuntimeException refused = null;
         for (JsonNode consumer : consumers) {
-            String group = consumer.path("groupName").asText("");
+            String group = consumer.path("groupName").asString("");
             try {
                 join(group, clientId, consumer);
                 gone.remove(group);
@@ -81,16 +81,16 @@ final class ConnectionGroups {
         }
         Map<String, Subscription> subscriptions = new TreeMap<>();
         listed.forEach(one -> subscriptions.put(
-                one.path("topic").asText(""),
+                one.path("topic").asString(""),
                 new Subscription(
-                        MessageFilter.parse(one), one.path("subVersion").asLong())));
+                        MessageFilter.parse(one), one.path("subVersion").asLong(0))));
         ConsumerGroupMember.Builder member = ConsumerGroupMember.newBuilder()
                 .setMemberId(clientId)
                 .setAddress(socket.address()
                         + (socket.channel().remoteAddress() instanceof InetSocketAddress from
                                 ? ":" + from.getPort()
                                 : ""))
-                .setBroadcast(consumer.path("messageModel").asText("").equalsIgnoreCase("BROADCASTING"));
+                .setBroadcast(consumer.path("messageModel").asString("").equalsIgnoreCase("BROADCASTING"));
         Set<String> ordinary = new HashSet<>();
         subscriptions.forEach((topic, subscription) -> {
             if (!topic.equals(RocketMqNames.RETRY + group)) {

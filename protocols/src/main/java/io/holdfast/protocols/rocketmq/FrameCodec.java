@@ -2,13 +2,6 @@ package io.holdfast.protocols.rocketmq;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
@@ -17,12 +10,20 @@ import io.holdfast.consensus.Refusal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads and writes frames. Invalid input causes a {@link Refusal}. Stateless.
@@ -44,14 +45,15 @@ final class FrameCodec {
             "NODE_JS");
 
     /** Some clients do not escape the separators of properties. */
-    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
-            .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
-            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNestingDepth(JSON_DEPTH_MAX)
-                    .maxNameLength(256)
+    private static final ObjectMapper JSON = JsonMapper.builder(JsonFactory.builder()
+                    .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNestingDepth(JSON_DEPTH_MAX)
+                            .maxNameLength(256)
+                            .build())
                     .build())
-            .build());
+            .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
 
     private FrameCodec() {}
 
@@ -88,7 +90,7 @@ final class FrameCodec {
                 return object;
             }
             throw Refusal.invalid("send an object of JSON");
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw Refusal.invalid("send valid JSON of at most " + JSON_DEPTH_MAX + " levels");
         }
     }
@@ -100,17 +102,17 @@ final class FrameCodec {
         Map<String, String> fields = new HashMap<>();
         for (Map.Entry<String, JsonNode> field : header.path("extFields").properties()) {
             if (!field.getValue().isNull()) {
-                fields.put(field.getKey(), field.getValue().asText());
+                fields.put(field.getKey(), field.getValue().asString(""));
             }
         }
         return new RocketMqFrame(
-                header.path("code").asInt(),
-                header.path("opaque").asInt(),
-                header.path("flag").asInt(),
+                header.path("code").asInt(0),
+                header.path("opaque").asInt(0),
+                header.path("flag").asInt(0),
                 false,
-                header.path("language").asText(),
-                header.path("version").asInt(),
-                header.path("remark").asText(),
+                header.path("language").asString(""),
+                header.path("version").asInt(0),
+                header.path("remark").asString(""),
                 fields,
                 body);
     }
@@ -157,24 +159,22 @@ final class FrameCodec {
 
     private static byte[] toJson(RocketMqFrame frame) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-        try (JsonGenerator json = JSON.getFactory().createGenerator(bytes)) {
+        try (JsonGenerator json = JSON.createGenerator(bytes)) {
             json.writeStartObject();
-            json.writeNumberField("code", frame.code());
-            json.writeNumberField("flag", frame.flags());
-            json.writeStringField("language", frame.language());
-            json.writeNumberField("opaque", frame.opaque());
-            json.writeNumberField("version", frame.version());
+            json.writeNumberProperty("code", frame.code());
+            json.writeNumberProperty("flag", frame.flags());
+            json.writeStringProperty("language", frame.language());
+            json.writeNumberProperty("opaque", frame.opaque());
+            json.writeNumberProperty("version", frame.version());
             if (!frame.remark().isEmpty()) {
-                json.writeStringField("remark", frame.remark());
+                json.writeStringProperty("remark", frame.remark());
             }
-            json.writeObjectFieldStart("extFields");
+            json.writeObjectPropertyStart("extFields");
             for (Map.Entry<String, String> field : frame.fields().entrySet()) {
-                json.writeStringField(field.getKey(), field.getValue());
+                json.writeStringProperty(field.getKey(), field.getValue());
             }
             json.writeEndObject();
             json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
     }

@@ -1,8 +1,5 @@
 package io.holdfast.protocols.rocketmq;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.node.gateway.Catalog;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.GatewayMetrics;
@@ -11,6 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The requests by which clients join and leave groups, and learn their members. On the event loop of each connection. */
 final class Heartbeats {
@@ -63,9 +63,9 @@ final class Heartbeats {
 
     private CompletableFuture<Response> heartbeat(RocketMqSession session, RocketMqFrame request) {
         JsonNode body = request.json();
-        String clientId = body.path("clientID").asText("");
+        String clientId = body.path("clientID").asString("");
         session.connection().socket().identify(clientId, request.language());
-        session.heard(clientId, body.path("producerDataSet").findValuesAsText("groupName"));
+        session.heard(clientId, body.path("producerDataSet").findValuesAsString("groupName"));
         of(session).heard(clientId, body.path("consumerDataSet"));
         return Response.OK.now();
     }

@@ -1,6 +1,5 @@
 package io.holdfast.protocols.rocketmq;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.message.TextSelector;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The tags or the SQL of a subscription. Immutable.
@@ -49,12 +49,12 @@ record MessageFilter(String text, Predicate<Map<String, String>> condition) {
 
     /** From a subscription in JSON. */
     static MessageFilter parse(JsonNode subscription) {
-        if (subscription.path("classFilterMode").asBoolean()) {
+        if (subscription.path("classFilterMode").asBoolean(false)) {
             throw RocketMqError.unsupported("filter classes");
         }
         return parse(
-                subscription.path("expressionType").asText(TAG),
-                subscription.path("subString").asText(""));
+                subscription.path("expressionType").asString(TAG),
+                subscription.path("subString").asString(""));
     }
 
     static boolean isByTags(String type) {

@@ -1,8 +1,5 @@
 package io.holdfast.protocols.rocketmq;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.PullGroups;
 import io.holdfast.node.gateway.PulledPartition;
@@ -10,6 +7,9 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The locks of ordered consumers. A lock outlives its connection, because the consumer may still be working. */
 record QueueLocks(PullGroups groups) {
@@ -29,7 +29,8 @@ record QueueLocks(PullGroups groups) {
     private CompletableFuture<Response> lock(RocketMqSession session, RocketMqFrame request) {
         JsonNode body = request.json();
         Map<PulledPartition, JsonNode> queues = queues(session, body);
-        return groups.lock(session.context(), group(body), body.path("clientId").asText(""), queues.keySet(), DURATION)
+        return groups.lock(
+                        session.context(), group(body), body.path("clientId").asString(""), queues.keySet(), DURATION)
                 .thenApply(granted -> {
                     ObjectNode answer = JsonNodeFactory.instance.objectNode();
                     answer.putArray("lockOKMQSet")
@@ -43,7 +44,7 @@ record QueueLocks(PullGroups groups) {
         return groups.unlock(
                         session.context(),
                         group(body),
-                        body.path("clientId").asText(""),
+                        body.path("clientId").asString(""),
                         queues(session, body).keySet())
                 .thenApply(ok -> Response.OK);
     }
@@ -55,8 +56,8 @@ record QueueLocks(PullGroups groups) {
         }
         Map<PulledPartition, JsonNode> queues = new LinkedHashMap<>();
         for (JsonNode listed : body.path("mqSet")) {
-            String topic = listed.path("topic").asText("");
-            int number = listed.path("queueId").asInt();
+            String topic = listed.path("topic").asString("");
+            int number = listed.path("queueId").asInt(0);
             PulledPartition queue =
                     groups.partition(session.context(), group(body), RocketMqNames.source(topic), number);
             if (queue.exists() || (RocketMqNames.isOfGroup(topic) && number == 0)) {
@@ -67,6 +68,6 @@ record QueueLocks(PullGroups groups) {
     }
 
     private static String group(JsonNode body) {
-        return RocketMqNames.group(body.path("consumerGroup").asText(""));
+        return RocketMqNames.group(body.path("consumerGroup").asString(""));
     }
 }

@@ -1,9 +1,9 @@
 package io.holdfast.protocols.rocketmq;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
 
 /** What a handler answers. */
 record Response(int code, String remark, Map<String, String> fields, ByteString body) {

@@ -1,10 +1,10 @@
 package io.holdfast.protocols.rocketmq;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A request or a response. The accessors throw a {@link Refusal} if the client has sent something else than they expect.

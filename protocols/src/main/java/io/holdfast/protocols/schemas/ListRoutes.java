@@ -1,12 +1,12 @@
 package io.holdfast.protocols.schemas;
 
-import com.fasterxml.jackson.databind.node.IntNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.holdfast.node.gateway.JsonGateway.Response;
 import io.holdfast.v1.ListSchemasRequest;
 import io.holdfast.v1.SchemaView;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
+import tools.jackson.databind.node.IntNode;
+import tools.jackson.databind.node.StringNode;
 
 /** The routes that answer with an array. Each is a selection of versions, and a part of each version. */
 final class ListRoutes {
@@ -22,7 +22,7 @@ final class ListRoutes {
 
     static CompletableFuture<Response> subjects(RegistryCall call) {
         return VersionArray.read(
-                call, withPrefix(call).setLatestOnly(true), version -> TextNode.valueOf(version.getSubject()));
+                call, withPrefix(call).setLatestOnly(true), version -> StringNode.valueOf(version.getSubject()));
     }
 
     static CompletableFuture<Response> versions(RegistryCall call) {
@@ -31,7 +31,7 @@ final class ListRoutes {
     }
 
     static CompletableFuture<Response> subjectsOfId(RegistryCall call) {
-        return VersionArray.read(call, withId(call), version -> TextNode.valueOf(version.getSubject()));
+        return VersionArray.read(call, withId(call), version -> StringNode.valueOf(version.getSubject()));
     }
 
     static CompletableFuture<Response> versionsOfId(RegistryCall call) {

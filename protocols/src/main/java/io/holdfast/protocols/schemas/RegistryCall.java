@@ -1,6 +1,5 @@
 package io.holdfast.protocols.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Ints;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
@@ -13,6 +12,7 @@ import io.holdfast.v1.SchemaView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /**
  * One request, and the calls of the node's API that it makes. Any thread.

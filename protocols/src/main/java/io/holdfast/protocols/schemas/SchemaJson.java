@@ -2,9 +2,6 @@ package io.holdfast.protocols.schemas;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Streams;
 import com.google.common.primitives.Ints;
@@ -18,6 +15,9 @@ import io.holdfast.v1.SchemaReference;
 import io.holdfast.v1.SchemaVersion;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Converts between the JSON of the REST API and the messages of {@code SchemaService}. */
 final class SchemaJson {
@@ -36,7 +36,7 @@ final class SchemaJson {
         SchemaDefinition.Builder definition = SchemaDefinition.newBuilder().setText(text(body, "schema"));
         if (isUsed(body.path("schemaType"))) {
             definition.setFormatValue(constant(
-                    "schemaType", body.path("schemaType").asText(), SchemaFormat.getDescriptor(), INVALID_SCHEMA));
+                    "schemaType", body.path("schemaType").asString(""), SchemaFormat.getDescriptor(), INVALID_SCHEMA));
         }
         if (body.hasNonNull("references") && !body.path("references").isArray()) {
             throw ErrorCodes.refusal(INVALID_SCHEMA, "set references to an array");
@@ -46,7 +46,7 @@ final class SchemaJson {
                     .addReferencesBuilder()
                     .setName(text(reference, "name"))
                     .setSubject(text(reference, "subject"))
-                    .setVersion(version(reference.path("version").asText(), INVALID_SCHEMA));
+                    .setVersion(version(reference.path("version").asString(""), INVALID_SCHEMA));
         }
         return definition.build();
     }
@@ -63,17 +63,17 @@ final class SchemaJson {
             case OBJECT, ARRAY -> Streams.stream(value).anyMatch(SchemaJson::isUsed);
             case MISSING, NULL -> false;
             case BOOLEAN -> value.asBoolean();
-            default -> !value.asText().isEmpty();
+            default -> !value.asString("").isEmpty();
         };
     }
 
     /** JSON can escape half of a surrogate pair, which could not be stored. */
     private static String text(JsonNode object, String field) {
         JsonNode text = object.path(field);
-        if (!text.isTextual() || !UTF_8.newEncoder().canEncode(text.asText())) {
+        if (!text.isString() || !UTF_8.newEncoder().canEncode(text.asString())) {
             throw ErrorCodes.refusal(INVALID_SCHEMA, "set " + field + " to a string of Unicode characters");
         }
-        return text.asText();
+        return text.asString("");
     }
 
     /** Returns 0 for the latest. */
@@ -90,7 +90,7 @@ final class SchemaJson {
 
     /** 0 if it is missing. Clients also send -1 for that. */
     static int number(JsonNode body, String field) {
-        Integer number = Ints.tryParse(body.hasNonNull(field) ? body.path(field).asText() : "0");
+        Integer number = Ints.tryParse(body.hasNonNull(field) ? body.path(field).asString("") : "0");
         if (number == null) {
             throw Refusal.invalid("set " + field + " to an integer of at most " + Integer.MAX_VALUE);
         }

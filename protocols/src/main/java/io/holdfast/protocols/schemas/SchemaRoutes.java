@@ -1,7 +1,5 @@
 package io.holdfast.protocols.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.holdfast.node.gateway.JsonGateway.Response;
 import io.holdfast.v1.CheckSchemaRequest;
@@ -14,6 +12,8 @@ import io.holdfast.v1.SchemaServiceGrpc;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The routes that register, find, check and delete schemas. */
 final class SchemaRoutes {

@@ -1,7 +1,5 @@
 package io.holdfast.protocols.schemas;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
 import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway.Response;
@@ -15,6 +13,8 @@ import io.holdfast.v1.UpdateSchemaSettingsRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The routes /config and /mode. Each shows a part of the settings of the registry, or of a subject. */
 enum SettingRoutes {
@@ -81,7 +81,7 @@ enum SettingRoutes {
         if (body.hasNonNull(level)) {
             settings.setCompatibilityValue(SchemaJson.constant(
                     level,
-                    Ascii.toUpperCase(body.path(level).asText()),
+                    Ascii.toUpperCase(body.path(level).asString("")),
                     SchemaCompatibility.getDescriptor(),
                     ErrorCodes.INVALID_COMPATIBILITY));
         }
@@ -94,7 +94,7 @@ enum SettingRoutes {
     static CompletableFuture<Response> putMode(RegistryCall call) {
         int mode = SchemaJson.constant(
                 "mode",
-                Ascii.toUpperCase(call.body().path("mode").asText()),
+                Ascii.toUpperCase(call.body().path("mode").asString("")),
                 SchemaMode.getDescriptor(),
                 ErrorCodes.INVALID_MODE);
         return MODE.put(call, SchemaSettings.newBuilder().setModeValue(mode).build());

@@ -2,7 +2,6 @@ package io.holdfast.protocols.schemas;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.JsonGateway.Response;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Joins the pages of {@code ListSchemas} to one array, with the parameters that all lists have: {@code deleted}, {@code deletedOnly},

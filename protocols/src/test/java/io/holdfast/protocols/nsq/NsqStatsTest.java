@@ -2,7 +2,6 @@ package io.holdfast.protocols.nsq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataCommands;
 import io.holdfast.consensus.metadata.MetadataImage;
@@ -29,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The statistics of two topics with two channels each. The API refuses those with the name "bad". */
 class NsqStatsTest {
@@ -39,8 +39,8 @@ class NsqStatsTest {
     void shouldLeaveOutWhatIsDeletedMeanwhile(ErrorReason reason) throws IOException {
         ObjectNode stats = stats(reason).join();
 
-        assertThat(stats.findValuesAsText("topic_name")).containsExactly("good");
-        assertThat(stats.findValuesAsText("channel_name")).containsExactly("good");
+        assertThat(stats.findValuesAsString("topic_name")).containsExactly("good");
+        assertThat(stats.findValuesAsString("channel_name")).containsExactly("good");
     }
 
     @Test

@@ -1,11 +1,10 @@
 package io.holdfast.node.gateway.http;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.util.JsonParserDelegate;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.util.JsonParserDelegate;
 
 /** A parser whose numbers are written again as they were sent. Java's own would turn 0.00000001 into 1E-8, and lose the sign of zero. */
 final class LiteralNumbers extends JsonParserDelegate {
@@ -16,22 +15,22 @@ final class LiteralNumbers extends JsonParserDelegate {
     }
 
     @Override
-    public BigDecimal getDecimalValue() throws IOException {
-        return new LiteralDecimal(super.getDecimalValue(), getText());
+    public BigDecimal getDecimalValue() {
+        return new LiteralDecimal(super.getDecimalValue(), getString());
     }
 
     @Override
-    public NumberType getNumberType() throws IOException {
+    public NumberType getNumberType() {
         return isNegativeZero() ? NumberType.BIG_INTEGER : super.getNumberType();
     }
 
     @Override
-    public BigInteger getBigIntegerValue() throws IOException {
+    public BigInteger getBigIntegerValue() {
         return isNegativeZero() ? new NegativeZero() : super.getBigIntegerValue();
     }
 
-    private boolean isNegativeZero() throws IOException {
-        return hasToken(JsonToken.VALUE_NUMBER_INT) && getText().equals(NEGATIVE_ZERO);
+    private boolean isNegativeZero() {
+        return hasToken(JsonToken.VALUE_NUMBER_INT) && getString().equals(NEGATIVE_ZERO);
     }
 
     private static final class LiteralDecimal extends BigDecimal {

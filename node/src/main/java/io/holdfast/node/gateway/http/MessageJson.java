@@ -2,10 +2,6 @@ package io.holdfast.node.gateway.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -16,20 +12,23 @@ import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.FieldMaskUtil;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Writes messages in one line of JSON. It is that of Protobuf, with the differences that {@link RequestJson} explains. Fields without
  * presence are also written if they have their default. {@code JsonFormat} cannot write records as text. Any thread.
  */
 final class MessageJson {
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** A longer text is converted piece by piece. */
     private static final int COPIED_BYTES_MAX = 64 << 10;
@@ -48,14 +47,12 @@ final class MessageJson {
 
     /** @param bytes in memory */
     void writeTo(OutputStream bytes, Message message) {
-        try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
+        try (JsonGenerator out = JSON.createGenerator(bytes)) {
             write(out, message);
-        } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot be written", e);
         }
     }
 
-    private void write(JsonGenerator out, Message message) throws IOException {
+    private void write(JsonGenerator out, Message message) {
         out.writeStartObject();
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             if (field.hasPresence() && !message.hasField(field)) {
@@ -63,13 +60,13 @@ final class MessageJson {
             }
             Object value = message.getField(field);
             if (field.isMapField()) {
-                out.writeObjectFieldStart(field.getJsonName());
+                out.writeObjectPropertyStart(field.getJsonName());
                 for (Object entry : (List<?>) value) {
                     writeEntry(out, (Message) entry);
                 }
                 out.writeEndObject();
             } else if (field.isRepeated()) {
-                out.writeArrayFieldStart(field.getJsonName());
+                out.writeArrayPropertyStart(field.getJsonName());
                 for (Object one : (List<?>) value) {
                     writeValue(out, field, one);
                 }
@@ -77,20 +74,20 @@ final class MessageJson {
             } else if (RequestJson.isOfRecord(field)) {
                 writeRecordBytes(out, field.getJsonName(), (ByteString) value);
             } else {
-                out.writeFieldName(field.getJsonName());
+                out.writeName(field.getJsonName());
                 writeValue(out, field, value);
             }
         }
         out.writeEndObject();
     }
 
-    private void writeEntry(JsonGenerator out, Message entry) throws IOException {
+    private void writeEntry(JsonGenerator out, Message entry) {
         List<FieldDescriptor> fields = entry.getDescriptorForType().getFields();
-        out.writeFieldName(entry.getField(fields.get(0)).toString());
+        out.writeName(entry.getField(fields.get(0)).toString());
         writeValue(out, fields.get(1), entry.getField(fields.get(1)));
     }
 
-    private void writeValue(JsonGenerator out, FieldDescriptor field, Object value) throws IOException {
+    private void writeValue(JsonGenerator out, FieldDescriptor field, Object value) {
         switch (field.getType()) {
             case BOOL -> out.writeBoolean((Boolean) value);
             case INT32, SINT32, SFIXED32 -> out.writeNumber((Integer) value);
@@ -105,7 +102,7 @@ final class MessageJson {
         }
     }
 
-    private void writeMessage(JsonGenerator out, Message message) throws IOException {
+    private void writeMessage(JsonGenerator out, Message message) {
         if (message instanceof Timestamp time) {
             // Outside the years 1 to 9999, the year has a sign and more digits, as in ISO 8601.
             out.writeString(
@@ -119,19 +116,19 @@ final class MessageJson {
         }
     }
 
-    private void writeRecordBytes(JsonGenerator out, String name, ByteString bytes) throws IOException {
+    private void writeRecordBytes(JsonGenerator out, String name, ByteString bytes) {
         if (format == RecordFormat.BASE64 || !bytes.isValidUtf8()) {
-            out.writeFieldName(name + "Base64");
+            out.writeName(name + "Base64");
             out.writeBinary(bytes.newInput(), bytes.size());
             return;
         }
         if (format == RecordFormat.TEXT && bytes.size() > COPIED_BYTES_MAX) {
-            out.writeFieldName(name);
+            out.writeName(name);
             out.writeString(new InputStreamReader(bytes.newInput(), UTF_8), -1);
             return;
         }
         String text = bytes.toString(UTF_8);
-        out.writeFieldName(name);
+        out.writeName(name);
         if (format == RecordFormat.JSON && isObjectOrArray(text)) {
             // Line breaks are only between the values of JSON. Events cannot contain them.
             out.writeRawValue(text.replace('\n', ' ').replace('\r', ' '));
@@ -141,14 +138,14 @@ final class MessageJson {
     }
 
     private static boolean isObjectOrArray(String text) {
-        try (JsonParser parser = FACTORY.createParser(text)) {
+        try (JsonParser parser = JSON.createParser(text)) {
             JsonToken first = parser.nextToken();
             if (first != JsonToken.START_OBJECT && first != JsonToken.START_ARRAY) {
                 return false;
             }
             parser.skipChildren();
             return parser.nextToken() == null;
-        } catch (IOException e) { // not JSON
+        } catch (JacksonException e) { // not JSON
             return false;
         }
     }

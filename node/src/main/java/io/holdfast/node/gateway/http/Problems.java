@@ -2,8 +2,6 @@ package io.holdfast.node.gateway.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
@@ -13,10 +11,10 @@ import io.holdfast.v1.WriteOutcome;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Says refusals in HTTP: with a status, and as the JSON of RFC 9457 with the reasons and outcomes of the API. */
 final class Problems {
@@ -121,11 +119,7 @@ final class Problems {
         }
         ObjectNode metadata = problem.putObject("metadata");
         item.getMetadataMap().forEach(metadata::put);
-        try {
-            return JSON.writeValueAsBytes(problem);
-        } catch (IOException e) {
-            throw new UncheckedIOException("memory cannot be written", e);
-        }
+        return JSON.writeValueAsBytes(problem);
     }
 
     static int status(Refusal refusal) {

@@ -2,8 +2,6 @@ package io.holdfast.node.gateway.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.ErrorInfo;
@@ -13,6 +11,8 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.node.request.GrpcDialect;
 import java.util.List;
 import java.util.Objects;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Formats refusals as the REST API of Pub/Sub does: an object {@code error} with the name of a gRPC code, and the HTTP status of that code. */
 final class ProjectProblems {

@@ -1,11 +1,5 @@
 package io.holdfast.node.gateway.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -25,6 +19,12 @@ import java.time.ZoneId;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Turns durations, sizes, times, starts and choices as people type them into the JSON of Protobuf. One instance serves one request, and
@@ -99,7 +99,7 @@ final class ReadableValues {
             throw Refusal.invalid("send either " + DELAY + " or " + DELIVER_AT);
         }
         try {
-            String text = delay.asText();
+            String text = delay.asString("");
             // Programs send seconds with any fraction, also negative ones for a time that has passed.
             java.time.Duration wait = text.matches("-?\\d{1,10}(\\.\\d{1,9})?s")
                     ? java.time.Duration.parse("PT" + text)
@@ -116,10 +116,10 @@ final class ReadableValues {
             convert(field.getMessageType(), object);
             return given;
         }
-        if (!given.isTextual() && !(isMessage && given.isNumber())) {
+        if (!given.isString() && !(isMessage && given.isNumber())) {
             return given;
         }
-        String text = given.asText();
+        String text = given.asString("");
         try {
             return switch (field.getJavaType()) {
                 case BOOLEAN -> BooleanNode.valueOf(Choices.isTrue(text));
@@ -149,7 +149,7 @@ final class ReadableValues {
     }
 
     private JsonNode message(Descriptor type, JsonNode given) {
-        String text = given.asText();
+        String text = given.asString("");
         if (type.equals(Duration.getDescriptor())
                 && !PROTOBUF_DURATION.matcher(text).matches()) {
             return text(Durations.toString(
@@ -190,7 +190,7 @@ final class ReadableValues {
     }
 
     private static JsonNode text(Object value) {
-        return TextNode.valueOf(value.toString());
+        return StringNode.valueOf(value.toString());
     }
 
     private static Refusal wrong(String place, IllegalArgumentException cause) {

@@ -1,14 +1,14 @@
 package io.holdfast.node.gateway.http;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.WallClock;
 import io.holdfast.v1.Record;
 import java.time.ZoneId;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads a record in the JSON of the HTTP API, for the command line. */
 public final class RecordJson {
@@ -32,7 +32,7 @@ public final class RecordJson {
         byte[] body;
         try {
             body = JSON.writeValueAsBytes(object);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw Refusal.invalid("correct the record: " + e.getOriginalMessage());
         }
         ReadableValues values = new ReadableValues(zone.getId(), WallClock.now());

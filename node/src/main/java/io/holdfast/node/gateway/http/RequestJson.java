@@ -2,18 +2,6 @@ package io.holdfast.node.gateway.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.io.BaseEncoding;
@@ -29,13 +17,24 @@ import io.holdfast.v1.Header;
 import io.holdfast.v1.PublishToExchangeRequest;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.TypedValue;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Builds the request of a call from the parts of an HTTP request. The JSON is that of Protobuf, with these additions: keys and values
@@ -58,10 +57,9 @@ final class RequestJson {
                             .build())
                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                     .build())
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+
             // Records are stored with the digits that were sent.
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
 
     private final Descriptor type;
@@ -102,16 +100,15 @@ final class RequestJson {
                 return object;
             }
             throw Refusal.invalid("send a JSON object, which begins with {");
-        } catch (JsonProcessingException e) {
+        } catch (JacksonIOException e) {
+            throw Refusal.invalid("send the JSON of the request in UTF-8: " + shortened(e.getOriginalMessage()));
+        } catch (JacksonException e) {
             throw Refusal.invalid("correct the JSON of the request"
                     + (e.getLocation() == null
                             ? ""
                             : " in line " + e.getLocation().getLineNr() + ", column "
                                     + e.getLocation().getColumnNr())
                     + ": " + shortened(e.getOriginalMessage().replaceFirst(" \\(start marker .*", "")));
-        } catch (IOException e) {
-            throw Refusal.invalid(
-                    "send the JSON of the request in UTF-8: " + shortened(String.valueOf(e.getMessage())));
         }
     }
 
@@ -129,7 +126,7 @@ final class RequestJson {
             StringJoiner names = new StringJoiner(",");
             for (FieldDescriptor field : type.getFields()) {
                 if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && !field.equals(mask)) {
-                    root.path(field.getJsonName()).fieldNames().forEachRemaining(names::add);
+                    root.path(field.getJsonName()).propertyNames().forEach(names::add);
                 }
             }
             root.put("updateMask", names.toString());
@@ -171,12 +168,12 @@ final class RequestJson {
         }
         FieldDescriptor last = field(inside, names.get(names.size() - 1));
         ArrayNode all = JSON.createArrayNode();
-        values.forEach(value -> all.add(value(last, JSON.getNodeFactory().textNode(value))));
+        values.forEach(value -> all.add(value(last, JSON.getNodeFactory().stringNode(value))));
         JsonNode value = last.isRepeated() || all.size() != 1 ? all : all.get(0);
         JsonNode before = object.get(last.getJsonName());
-        if (before != null && !before.asText().equals(value.asText())) {
+        if (before != null && !before.asString("").equals(value.asString(""))) {
             throw Refusal.invalid("remove " + last.getJsonName() + " from the body: the path or the query set it to "
-                    + shortened(value.asText()));
+                    + shortened(value.asString("")));
         }
         object.set(last.getJsonName(), value);
     }
@@ -278,7 +275,7 @@ final class RequestJson {
         if (value.isNull()) {
             return value;
         }
-        String text = value.isTextual() ? value.textValue() : value.toString();
+        String text = value.isString() ? value.stringValue() : value.toString();
         ByteBuffer bytes;
         try {
             bytes = UTF_8.newEncoder().encode(CharBuffer.wrap(text));
@@ -286,7 +283,7 @@ final class RequestJson {
             throw Refusal.invalid("correct the text of a record: half of a character is missing");
         }
         return JSON.getNodeFactory()
-                .textNode(BASE64_ENCODING.encode(ByteString.copyFrom(bytes).toByteArray()));
+                .stringNode(BASE64_ENCODING.encode(ByteString.copyFrom(bytes).toByteArray()));
     }
 
     private static JsonNode value(FieldDescriptor field, JsonNode given) {

@@ -2,9 +2,6 @@ package io.holdfast.node.gateway.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.Logins;
@@ -15,6 +12,9 @@ import io.netty.handler.codec.http.cookie.CookieHeaderNames.SameSite;
 import io.netty.handler.codec.http.cookie.DefaultCookie;
 import io.netty.handler.codec.http.cookie.ServerCookieEncoder;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The session of a browser: POST logs a user in, GET says who is logged in, DELETE logs out. The browser keeps the session in a cookie that
@@ -92,7 +92,7 @@ final class SessionPages implements Pages {
     /** Removes a field and returns its text; empty if it is missing. */
     private static String text(ObjectNode request, String field) {
         JsonNode value = request.remove(field);
-        return value == null ? "" : value.asText();
+        return value == null ? "" : value.asString("");
     }
 
     private String cookie(String session, long seconds) {

@@ -2,9 +2,6 @@ package io.holdfast.node.queue.push;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.node.config.PushHosts;
@@ -25,10 +22,11 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.AsciiString;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The HTTP request that delivers one record, in the formats of Google Pub/Sub. It does not change after its creation. */
 final class PushRequest {
@@ -83,11 +81,7 @@ final class PushRequest {
         String time = Timestamps.toString(delivery.getRecord().getAppendTime());
         message.put("publishTime", time).put("publish_time", time);
         body.put("subscription", subscription(group));
-        try {
-            return JSON.writeValueAsBytes(body);
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
+        return JSON.writeValueAsBytes(body);
     }
 
     private static String subscription(GroupRow group) {

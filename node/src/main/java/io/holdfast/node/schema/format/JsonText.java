@@ -1,113 +1,117 @@
 package io.holdfast.node.schema.format;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.Separators;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
-import com.fasterxml.jackson.databind.node.DoubleNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.Separators;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.DoubleNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Reads and writes the JSON of schemas and records. Numbers stay exact; their size and the nesting are limited. */
 public final class JsonText {
     /** Also the largest exponent, because arithmetic expands it to digits. */
     private static final int DIGITS_MAX = 1100;
 
-    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNumberLength(DIGITS_MAX).build())
-            .build());
+    private static final ObjectMapper JSON = JsonMapper.builder(JsonFactory.builder()
+                    .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNumberLength(DIGITS_MAX)
+                            .build())
+                    .build())
+            // It reads single values from the middle of a text.
+            .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
+    private static final ObjectReader OF_SCHEMAS = JSON.reader().with(JsonReadFeature.ALLOW_JAVA_COMMENTS);
+    private static final ObjectReader OF_RECORDS = JSON.reader().with(StreamReadFeature.STRICT_DUPLICATE_DETECTION);
 
     private JsonText() {}
 
     /** Permits comments and repeated keys, as Avro's parser does. */
     public static JsonNode readSchema(String text) {
-        return read(text, "the schema", parser -> tree(parser.enable(JsonParser.Feature.ALLOW_COMMENTS)));
+        return read(OF_SCHEMAS, text, "the schema", JsonText::tree);
     }
 
     public static JsonNode readRecord(String text) {
-        return read(text, "the record", parser -> tree(parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)));
+        return read(OF_RECORDS, text, "the record", JsonText::tree);
     }
 
     /** Removes the white space from a record. Builds no tree, which would take many times the record's size. */
     public static String oneLine(String text) {
-        return read(text, "the record", parser -> {
+        return read(JSON.reader(), text, "the record", parser -> {
             StringWriter line = new StringWriter();
             try (JsonGenerator out = JSON.createGenerator(line)) {
                 do {
                     if (next(parser).isNumeric()) {
-                        out.writeNumber(parser.getText());
+                        out.writeNumber(parser.getString());
                     } else {
                         out.copyCurrentEvent(parser);
                     }
-                } while (!parser.getParsingContext().inRoot());
+                } while (!parser.streamReadContext().inRoot());
             }
             return line.toString();
         });
     }
 
-    private interface Reading<T> {
-        T from(JsonParser parser) throws IOException;
-    }
-
-    private static <T> T read(String text, String subject, Reading<T> reading) {
+    private static <T> T read(ObjectReader reader, String text, String subject, Function<JsonParser, T> reading) {
         if (text.length() > SchemaLimits.DECODED_CHARS_MAX) {
             throw new SchemaException(subject + " has more than " + SchemaLimits.DECODED_CHARS_MAX + " characters");
         }
-        try (JsonParser parser = JSON.createParser(text.startsWith("\uFEFF") ? text.substring(1) : text)) {
-            T value = reading.from(parser);
+        try (JsonParser parser = reader.createParser(text.startsWith("\uFEFF") ? text.substring(1) : text)) {
+            T value = reading.apply(parser);
             if (parser.nextToken() != null) {
-                throw new JsonParseException(parser, "more text follows the value");
+                throw new StreamReadException(parser, "more text follows the value");
             }
             return value;
-        } catch (JsonProcessingException e) {
-            JsonLocation at = e.getLocation();
+        } catch (JacksonException e) {
+            TokenStreamLocation at = e.getLocation();
             String where = at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
             String reason = e.getOriginalMessage().replaceFirst(" \\([^(]*\\[Source.*", "");
             throw new SchemaException(
                     "cannot read " + subject + " as JSON" + where + ": " + SchemaWalk.shortened(reason), e);
         } catch (NumberFormatException e) {
             throw new SchemaException(subject + " has a number with an exponent beyond " + DIGITS_MAX, e);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
-    private static JsonToken next(JsonParser parser) throws IOException {
+    private static JsonToken next(JsonParser parser) {
         JsonToken token = parser.nextToken();
         if (token == null) {
-            throw new JsonParseException(parser, "a value is missing");
+            throw new StreamReadException(parser, "a value is missing");
         }
-        if (parser.getParsingContext().getNestingDepth() > SchemaLimits.DEPTH_MAX) {
-            throw new JsonParseException(parser, "it has more than " + SchemaLimits.DEPTH_MAX + " levels of nesting");
+        if (parser.streamReadContext().getNestingDepth() > SchemaLimits.DEPTH_MAX) {
+            throw new StreamReadException(parser, "it has more than " + SchemaLimits.DEPTH_MAX + " levels of nesting");
         }
         return token;
     }
 
-    private static JsonNode tree(JsonParser parser) throws IOException {
+    private static JsonNode tree(JsonParser parser) {
         return tree(parser, next(parser));
     }
 
-    private static JsonNode tree(JsonParser parser, JsonToken first) throws IOException {
+    private static JsonNode tree(JsonParser parser, JsonToken first) {
         return switch (first) {
             case START_OBJECT -> {
                 ObjectNode object = JSON.createObjectNode();
@@ -123,8 +127,8 @@ public final class JsonText {
                 }
                 yield array;
             }
-            case VALUE_STRING -> TextNode.valueOf(parser.getText());
-            case VALUE_NUMBER_FLOAT -> fraction(parser.getText());
+            case VALUE_STRING -> StringNode.valueOf(parser.getString());
+            case VALUE_NUMBER_FLOAT -> fraction(parser.getString());
             default -> JSON.readTree(parser);
         };
     }
@@ -157,7 +161,7 @@ public final class JsonText {
     public static void sortNames(JsonNode names) {
         if (names instanceof ArrayNode array) {
             List<JsonNode> sorted = array.valueStream()
-                    .sorted(Comparator.comparing(JsonNode::asText))
+                    .sorted(Comparator.comparing(name -> name.asString("")))
                     .toList();
             array.removeAll().addAll(sorted);
         }
@@ -165,16 +169,12 @@ public final class JsonText {
 
     public static String indented(String schema) {
         DefaultPrettyPrinter printer = new DefaultPrettyPrinter(Separators.createDefaultInstance()
-                .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                .withObjectNameValueSpacing(Separators.Spacing.AFTER)
                 .withObjectEmptySeparator("")
                 .withArrayEmptySeparator(""));
         printer.indentObjectsWith(new Indentation());
         printer.indentArraysWith(new Indentation());
-        try {
-            return JSON.writer(printer).writeValueAsString(readSchema(schema));
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
+        return JSON.writer().with(printer).writeValueAsString(readSchema(schema));
     }
 
     /** The indentation stops growing at some level, or a deep schema would grow to 200 times its size. */
@@ -182,7 +182,7 @@ public final class JsonText {
         private static final int LEVEL_MAX = 24;
 
         @Override
-        public void writeIndentation(JsonGenerator out, int level) throws IOException {
+        public void writeIndentation(JsonGenerator out, int level) {
             out.writeRaw("\n" + "  ".repeat(Math.min(level, LEVEL_MAX)));
         }
 

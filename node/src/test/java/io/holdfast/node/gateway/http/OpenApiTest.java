@@ -3,8 +3,6 @@ package io.holdfast.node.gateway.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.ParseOptions;
 import io.swagger.v3.parser.core.models.SwaggerParseResult;
@@ -14,6 +12,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** What generators of clients rely on. */
 class OpenApiTest {
@@ -37,15 +37,15 @@ class OpenApiTest {
         JsonNode document = new ObjectMapper().readTree(OpenApi.describe(routes));
 
         for (JsonNode reference : document.findValues("$ref")) {
-            JsonNode target = document.at(reference.asText().substring(1));
-            assertThat(target.isMissingNode()).as(reference.asText()).isFalse();
+            JsonNode target = document.at(reference.asString().substring(1));
+            assertThat(target.isMissingNode()).as(reference.asString()).isFalse();
         }
         Set<String> names = new HashSet<>();
         for (Route route : routes) {
             JsonNode operation = document.get("paths")
                     .path(route.path())
                     .path(route.method().name().toLowerCase(Locale.ROOT));
-            assertThat(names.add(operation.path("operationId").asText()))
+            assertThat(names.add(operation.path("operationId").asString()))
                     .as("%s has a name of its own", route.path())
                     .isTrue();
             List<String> variables = VARIABLE.matcher(route.path())
@@ -54,11 +54,11 @@ class OpenApiTest {
                     .toList();
             Set<String> parameters = new HashSet<>();
             for (JsonNode parameter : operation.get("parameters")) {
-                String name = parameter.get("name").asText();
+                String name = parameter.get("name").asString();
                 assertThat(parameters.add(name))
                         .as("%s once in %s", name, route.path())
                         .isTrue();
-                assertThat(parameter.get("in").asText()).isEqualTo(variables.contains(name) ? "path" : "query");
+                assertThat(parameter.get("in").asString()).isEqualTo(variables.contains(name) ? "path" : "query");
             }
             assertThat(parameters).as(route.path()).containsAll(variables);
         }

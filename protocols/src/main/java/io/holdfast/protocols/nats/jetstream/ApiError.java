@@ -1,11 +1,11 @@
 package io.holdfast.protocols.nats.jetstream;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
+import tools.jackson.databind.node.ObjectNode;
 
 /** An error of JetStream. Clients act on its {@code err_code}, and some compare its description with that of nats-server. */
 final class ApiError extends RuntimeException {

@@ -2,18 +2,6 @@ package io.holdfast.protocols.nats.jetstream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
@@ -22,8 +10,6 @@ import com.google.protobuf.util.Timestamps;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.record.WallClock;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -33,31 +19,44 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamWriteConstraints;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads the JSON of requests, and writes that of replies. An absent field has the zero of its type, and one of another type throws an {@link ApiError}. */
 final class ApiJson {
     private static final int BYTES_MAX = 256 << 10;
     private static final int DEPTH_MAX = 32;
+    /** Earlier versions have stored deeper JSON. */
+    private static final int STORED_DEPTH_MAX = 1000;
+
     private static final int NAME_BYTES_MAX = 255;
     private static final CharMatcher NOT_IN_NAME = CharMatcher.anyOf(" .*>").or(CharMatcher.javaIsoControl());
-    private static final ObjectReader OF_REQUESTS = reader(DEPTH_MAX);
-
-    /** Earlier versions have stored deeper JSON. */
-    private static final ObjectReader OF_STORED = reader(StreamReadConstraints.DEFAULT_MAX_DEPTH);
-
-    private static final ObjectWriter WRITER =
-            new ObjectMapper().writer().with(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8);
+    private static final ObjectMapper OF_REQUESTS = mapper(DEPTH_MAX);
+    private static final ObjectMapper OF_STORED = mapper(STORED_DEPTH_MAX);
 
     private ApiJson() {}
 
-    private static ObjectReader reader(int depthMax) {
-        return new ObjectMapper(JsonFactory.builder()
+    private static ObjectMapper mapper(int depthMax) {
+        return JsonMapper.builder(JsonFactory.builder()
                         .streamReadConstraints(StreamReadConstraints.builder()
                                 .maxNestingDepth(depthMax)
                                 .build())
+                        .streamWriteConstraints(StreamWriteConstraints.builder()
+                                .maxNestingDepth(depthMax)
+                                .build())
                         .build())
-                .reader()
-                .with(DeserializationFeature.USE_LONG_FOR_INTS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+                .enable(DeserializationFeature.USE_LONG_FOR_INTS)
+                .build();
     }
 
     static ObjectNode object() {
@@ -66,11 +65,7 @@ final class ApiJson {
 
     /** Without a string in between, which would take several times the memory of a large message. */
     static byte[] bytes(JsonNode json) {
-        try {
-            return WRITER.writeValueAsBytes(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return OF_STORED.writeValueAsBytes(json);
     }
 
     static ObjectNode parse(byte[] body) {
@@ -82,13 +77,13 @@ final class ApiJson {
         return parse(OF_STORED, declaration.toByteArray());
     }
 
-    private static ObjectNode parse(ObjectReader reader, byte[] body) {
+    private static ObjectNode parse(ObjectMapper mapper, byte[] body) {
         try {
-            return typed(reader.readTree(body), JsonNode::isObject) instanceof ObjectNode json ? json : object();
+            return typed(mapper.readTree(body), JsonNode::isObject) instanceof ObjectNode json ? json : object();
         } catch (StreamConstraintsException e) {
             throw new ApiError(
                     400, 10025, "invalid JSON: it has more than " + DEPTH_MAX + " levels, or a huge number or name");
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw ApiError.invalidJson();
         }
     }
@@ -104,7 +99,7 @@ final class ApiJson {
     }
 
     static String text(JsonNode json, String name) {
-        return typed(json.path(name), JsonNode::isTextual).asText();
+        return typed(json.path(name), JsonNode::isString).asString();
     }
 
     static long number(JsonNode json, String name) {
@@ -122,7 +117,7 @@ final class ApiJson {
 
     static List<String> texts(JsonNode json, String name) {
         return Streams.stream(typed(json.path(name), JsonNode::isArray))
-                .map(one -> typed(one, JsonNode::isTextual).asText())
+                .map(one -> typed(one, JsonNode::isString).asString())
                 .toList();
     }
 
@@ -134,8 +129,8 @@ final class ApiJson {
 
     /** @param choices the default comes first */
     static String choice(JsonNode json, String name, String... choices) {
-        return typed(json.path(name), value -> List.of(choices).contains(value.asText()))
-                .asText(choices[0]);
+        return typed(json.path(name), value -> List.of(choices).contains(value.asString("")))
+                .asString(choices[0]);
     }
 
     /** Copies the fields that are not zero or empty. */
@@ -148,24 +143,24 @@ final class ApiJson {
     }
 
     static boolean isTextList(JsonNode value) {
-        return value.isArray() && Streams.stream(value).allMatch(JsonNode::isTextual);
+        return value.isArray() && Streams.stream(value).allMatch(JsonNode::isString);
     }
 
     static boolean isTextMap(JsonNode value) {
-        return value.isObject() && Streams.stream(value).allMatch(JsonNode::isTextual);
+        return value.isObject() && Streams.stream(value).allMatch(JsonNode::isString);
     }
 
     static void refuseIfSet(JsonNode json, String... names) {
         for (String name : names) {
             if (isSet(json.path(name))
-                    && !Set.of("none", "default").contains(json.path(name).asText())) {
+                    && !Set.of("none", "default").contains(json.path(name).asString(""))) {
                 throw ApiError.unsupported(name);
             }
         }
     }
 
     private static boolean isSet(JsonNode value) {
-        return value.isTextual() ? !value.asText().isEmpty() : !value.isEmpty() || value.asBoolean();
+        return value.isString() ? !value.asString().isEmpty() : !value.isEmpty() || value.asBoolean(false);
     }
 
     /** Whether a stream or a consumer can have this name. */

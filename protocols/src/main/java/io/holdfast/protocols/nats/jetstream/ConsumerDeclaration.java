@@ -1,7 +1,5 @@
 package io.holdfast.protocols.nats.jetstream;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.CharMatcher;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
@@ -16,6 +14,8 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The configuration of a consumer, as clients see it. Nobody may change the JSON.
@@ -39,7 +39,7 @@ record ConsumerDeclaration(ObjectNode json) {
         ApiJson.copy(
                 request,
                 json,
-                JsonNode::isTextual,
+                JsonNode::isString,
                 "durable_name",
                 "description",
                 "filter_subject",

@@ -1,8 +1,5 @@
 package io.holdfast.protocols.nats.jetstream;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.protobuf.FieldMask;
 import com.google.protobuf.util.FieldMaskUtil;
 import io.holdfast.node.gateway.GatewayReader;
@@ -24,6 +21,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Answers the requests about consumers, for one client. On its event loop. */
 final class ConsumerRequests {
@@ -301,7 +301,7 @@ final class ConsumerRequests {
                                             "consumers",
                                             names,
                                             StreamRequests.NAMES_PER_PAGE,
-                                            one -> CompletableFuture.completedFuture(TextNode.valueOf(one)));
+                                            one -> CompletableFuture.completedFuture(StringNode.valueOf(one)));
                         },
                         loop);
     }

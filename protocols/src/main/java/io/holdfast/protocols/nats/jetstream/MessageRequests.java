@@ -1,7 +1,5 @@
 package io.holdfast.protocols.nats.jetstream;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.subject.live.LiveMessage;
@@ -20,6 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Answers the requests that get and delete messages. Any thread. */
 final class MessageRequests {

@@ -2,7 +2,6 @@ package io.holdfast.protocols.nats.jetstream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
 import io.holdfast.consensus.Refusal;
@@ -18,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** The pulls of one connection that wait for a consumer. They take turns. */
 final class PullDemand implements Demand {

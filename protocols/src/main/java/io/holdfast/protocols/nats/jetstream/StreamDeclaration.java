@@ -1,7 +1,5 @@
 package io.holdfast.protocols.nats.jetstream;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Durations;
@@ -14,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The configuration of a stream, as clients see it. Nobody may change the JSON.
@@ -54,13 +54,13 @@ record StreamDeclaration(ObjectNode json, String created) {
 
     private static ObjectNode complete(JsonNode request) {
         ObjectNode json = ApiJson.object();
-        ApiJson.copy(request, json, JsonNode::isTextual, "name", "description");
+        ApiJson.copy(request, json, JsonNode::isString, "name", "description");
         ApiJson.copy(request, json, JsonNode::isBoolean, "no_ack", "discard_new_per_subject");
         ApiJson.copy(request, json, JsonNode::isIntegralNumber, "first_seq");
         ApiJson.copy(request, json, JsonNode::isObject, "placement");
         if (json.has("placement")) {
             ObjectNode placement = json.putObject("placement");
-            ApiJson.copy(request.path("placement"), placement, JsonNode::isTextual, "cluster");
+            ApiJson.copy(request.path("placement"), placement, JsonNode::isString, "cluster");
             ApiJson.copy(request.path("placement"), placement, ApiJson::isTextList, "tags");
             if (placement.isEmpty()) {
                 json.remove("placement");

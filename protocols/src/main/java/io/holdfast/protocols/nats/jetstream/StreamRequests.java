@@ -1,9 +1,5 @@
 package io.holdfast.protocols.nats.jetstream;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.util.FieldMaskUtil;
 import io.holdfast.node.gateway.PartitionView;
@@ -25,6 +21,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** Answers the requests about whole streams, for one client. Any thread. */
 final class StreamRequests {
@@ -247,7 +247,7 @@ final class StreamRequests {
                                             "streams",
                                             streams,
                                             NAMES_PER_PAGE,
-                                            topic -> CompletableFuture.completedFuture(TextNode.valueOf(jetStream
+                                            topic -> CompletableFuture.completedFuture(StringNode.valueOf(jetStream
                                                     .declaration(topic.name(), topic.config())
                                                     .name())));
                         },

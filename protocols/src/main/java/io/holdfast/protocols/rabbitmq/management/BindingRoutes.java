@@ -2,8 +2,6 @@ package io.holdfast.protocols.rabbitmq.management;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 import com.google.common.net.PercentEscaper;
 import com.google.protobuf.ByteString;
@@ -22,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The routes below {@code /api/bindings}, and the bindings of one queue or exchange. */
 final class BindingRoutes {
@@ -174,7 +174,7 @@ final class BindingRoutes {
         Binding.Builder binding = Binding.newBuilder()
                 .setNamespace(vhost)
                 .setSource(source)
-                .setKey(body.path("routing_key").asText(""))
+                .setKey(body.path("routing_key").asString(""))
                 .putAllArguments(Json.table(body, "arguments"));
         return (isQueue(destinationType) ? binding.setQueue(destination) : binding.setExchange(destination)).build();
     }

@@ -1,6 +1,5 @@
 package io.holdfast.protocols.rabbitmq.management;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
 import com.google.common.net.HostAndPort;
 import io.holdfast.consensus.Refusal;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The routes below {@code /api/connections} and {@code /api/consumers}. They cover the protocols that RabbitMQ has. */
 final class ClientRoutes {

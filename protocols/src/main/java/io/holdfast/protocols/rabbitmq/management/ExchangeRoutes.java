@@ -1,7 +1,5 @@
 package io.holdfast.protocols.rabbitmq.management;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
@@ -23,6 +21,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The routes below {@code /api/exchanges}. */
 final class ExchangeRoutes {
@@ -94,7 +94,7 @@ final class ExchangeRoutes {
     }
 
     static Exchange parse(String vhost, String name, JsonNode body) {
-        return ExchangeTypes.of(body.path("type").asText("direct"), Json.table(body, "arguments"), Refusal::invalid)
+        return ExchangeTypes.of(body.path("type").asString("direct"), Json.table(body, "arguments"), Refusal::invalid)
                 .setNamespace(vhost)
                 .setName(name)
                 .setDurable(JsonBodies.flag(body, "durable"))
@@ -133,7 +133,7 @@ final class ExchangeRoutes {
                 .filter(one ->
                         !one.getKey().equals("headers") && !one.getValue().isNull())
                 .forEach(one -> request.putProperties(
-                        one.getKey().replace('_', '-'), one.getValue().asText()));
+                        one.getKey().replace('_', '-'), one.getValue().asString("")));
         return call.api(ExchangeServiceGrpc.getPublishToExchangeMethod(), request.build())
                 .thenApply(result -> JsonBodies.response(200, Json.object().put("routed", result.getRouted())));
     }

@@ -1,6 +1,5 @@
 package io.holdfast.protocols.rabbitmq.management;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Ints;
 import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway.Response;
@@ -8,6 +7,7 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.v1.NodeStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The health checks. One that fails answers 503 with its reason. */
 final class HealthRoutes {
@@ -42,7 +42,7 @@ final class HealthRoutes {
         return ClusterRoutes.allNodes(call)
                 .thenApply(nodes -> verdict(nodes.stream()
                         .filter(node -> node.path("disk_free_alarm").asBoolean())
-                        .map(node -> "the disk of " + node.path("name").asText() + " is full")
+                        .map(node -> "the disk of " + node.path("name").asString() + " is full")
                         .collect(Collectors.joining(", "))));
     }
 

@@ -1,8 +1,5 @@
 package io.holdfast.protocols.rabbitmq.management;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.Refusal;
@@ -15,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads and writes the JSON of the management API. */
 final class Json {
@@ -37,10 +37,10 @@ final class Json {
     }
 
     static String text(JsonNode object, String name) {
-        if (!object.path(name).isTextual()) {
+        if (!object.path(name).isString()) {
             throw Refusal.invalid("key_missing: set " + name + " to a text");
         }
-        return object.path(name).asText();
+        return object.path(name).asString();
     }
 
     /** Erlang writes an empty table as an empty array. */
@@ -63,7 +63,7 @@ final class Json {
             throw Refusal.invalid("use integers of at most 64 bits");
         }
         return switch (value.getNodeType()) {
-            case STRING -> TypedValues.of(value.asText());
+            case STRING -> TypedValues.of(value.asString());
             case BOOLEAN -> TypedValues.of(value.asBoolean());
             case NUMBER ->
                 value.isIntegralNumber()
@@ -85,11 +85,11 @@ final class Json {
         JsonNodeFactory nodes = JsonNodeFactory.instance;
         return switch (value.getKindCase()) {
             case FLAG -> nodes.booleanNode(value.getFlag());
-            case TEXT -> nodes.textNode(value.getText().toStringUtf8());
+            case TEXT -> nodes.stringNode(value.getText().toStringUtf8());
             case BINARY -> nodes.binaryNode(value.getBinary().toByteArray());
             case FLOAT32 -> nodes.numberNode(value.getFloat32());
             case FLOAT64 -> nodes.numberNode(value.getFloat64());
-            case DECIMAL -> nodes.textNode(value.getDecimal());
+            case DECIMAL -> nodes.stringNode(value.getDecimal());
             case TIMESTAMP -> nodes.numberNode(value.getTimestamp());
             case LIST ->
                 nodes.arrayNode()

@@ -1,7 +1,5 @@
 package io.holdfast.protocols.rabbitmq.management;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Ints;
@@ -15,14 +13,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The parameters that filter, sort and page a list, and choose its columns. */
 final class ListQuery {
     private static final int PAGE_SIZE_DEFAULT = 100;
     private static final int PAGE_SIZE_MAX = 500;
     private static final Comparator<JsonNode> BY_VALUE = Comparator.comparing(JsonNode::getNodeType)
-            .thenComparingDouble(JsonNode::doubleValue)
-            .thenComparing(value -> value.asText());
+            .thenComparingDouble(value -> value.doubleValue(0))
+            .thenComparing(value -> value.asString(""));
 
     private final ManagementCall call;
     /** 0 without pages. */
@@ -72,7 +72,7 @@ final class ListQuery {
                 hasFilter()
                         ? all.stream()
                                 .filter(one ->
-                                        wants(json.apply(one).path("name").asText()))
+                                        wants(json.apply(one).path("name").asString("")))
                                 .toList()
                         : all,
                 all.size(),

@@ -1,6 +1,5 @@
 package io.holdfast.protocols.rabbitmq.management;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.MethodDescriptor;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
@@ -19,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
 
 /**
  * One request, and the calls of the node's API that it makes. Any thread.

@@ -1,6 +1,5 @@
 package io.holdfast.protocols.rabbitmq.management;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.node.request.Page;
 import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.GroupBacklog;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The rates of logged queues, by topic and group. */
 record QueueRates(Map<List<String>, GroupBacklog> backlogs) {

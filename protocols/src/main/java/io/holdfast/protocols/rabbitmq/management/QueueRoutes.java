@@ -1,7 +1,5 @@
 package io.holdfast.protocols.rabbitmq.management;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Lists;
 import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway.Response;
@@ -21,6 +19,8 @@ import io.holdfast.v1.QueueStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The routes below {@code /api/queues}. */
 final class QueueRoutes {
@@ -168,7 +168,7 @@ final class QueueRoutes {
         ObjectNode object = json(queue)
                 .put("exclusive", queue.getExclusive())
                 .put("state", status.hasCounts() ? "running" : "down");
-        object.put("type", object.at("/arguments/x-queue-type").asText("classic"));
+        object.put("type", object.at("/arguments/x-queue-type").asString("classic"));
         if (status.hasCounts()) {
             object.put("consumers", status.getCounts().getConsumers());
         }

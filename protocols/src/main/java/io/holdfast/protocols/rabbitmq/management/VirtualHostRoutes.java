@@ -1,7 +1,5 @@
 package io.holdfast.protocols.rabbitmq.management;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.gateway.JsonGateway.Response;
@@ -17,6 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The routes below {@code /api/vhosts}. */
 final class VirtualHostRoutes {
@@ -64,7 +64,7 @@ final class VirtualHostRoutes {
 
     static void check(JsonNode body) {
         String type = body.path("default_queue_type")
-                .asText(body.at("/metadata/default_queue_type").asText("classic"));
+                .asString(body.at("/metadata/default_queue_type").asString("classic"));
         if (JsonBodies.flag(body, "tracing")
                 || !Set.of("classic", "undefined", "").contains(type)) {
             throw Refusal.invalid("leave out tracing and default_queue_type: Holdfast's virtual hosts have neither");

@@ -2,12 +2,6 @@ package io.holdfast.node.schema.format.avro;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.holdfast.node.schema.format.JsonText;
 import io.holdfast.node.schema.format.SchemaLimits;
 import io.holdfast.node.schema.format.SchemaWalk;
@@ -21,6 +15,12 @@ import java.util.List;
 import org.apache.avro.Schema;
 import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.DecoderFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Turns one record into JSON. Unlike Avro's datum readers, it allocates nothing for a length that the record only
@@ -73,10 +73,10 @@ final class AvroDecoder {
             case LONG -> scalar(type, LongNode.valueOf(in.readLong()));
             case FLOAT -> scalar(type, fraction(Float.toString(in.readFloat())));
             case DOUBLE -> scalar(type, fraction(Double.toString(in.readDouble())));
-            case STRING -> scalar(type, TextNode.valueOf(readString()));
+            case STRING -> scalar(type, StringNode.valueOf(readString()));
             case BYTES -> scalar(type, AvroLogicalTypes.bytes(take(in.readLong())));
             case FIXED -> scalar(type, AvroLogicalTypes.bytes(take(type.getFixedSize())));
-            case ENUM -> scalar(type, TextNode.valueOf(readChoice(type.getEnumSymbols(), "the enum has no symbol")));
+            case ENUM -> scalar(type, StringNode.valueOf(readChoice(type.getEnumSymbols(), "the enum has no symbol")));
             case ARRAY -> readArray(type);
             case MAP -> readMap(type);
             case RECORD -> readRecord(type);
@@ -89,18 +89,18 @@ final class AvroDecoder {
 
     /** The value as the encoder will read it. JSON has no numbers for NaN and the infinities. */
     private static JsonNode fraction(String text) {
-        return Character.isDigit(text.charAt(text.length() - 1)) ? JsonText.fraction(text) : TextNode.valueOf(text);
+        return Character.isDigit(text.charAt(text.length() - 1)) ? JsonText.fraction(text) : StringNode.valueOf(text);
     }
 
     private JsonNode scalar(Schema type, JsonNode raw) {
         JsonNode value = AvroLogicalTypes.readable(type, raw, walk);
-        if (value.isTextual()) {
-            json.append(quoted(value.asText()));
+        if (value.isString()) {
+            json.append(quoted(value.asString()));
         } else {
             json.append(
-                    value.isBigDecimal() && raw.isTextual()
+                    value.isBigDecimal() && raw.isString()
                             ? value.decimalValue().toPlainString()
-                            : value.asText());
+                            : value.toString());
         }
         return value;
     }

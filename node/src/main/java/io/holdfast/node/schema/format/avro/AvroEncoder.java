@@ -1,8 +1,9 @@
 package io.holdfast.node.schema.format.avro;
 
+import io.holdfast.node.schema.format.JsonText;
+import java.util.IdentityHashMap;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.node.schema.format.SchemaLimits;
 import io.holdfast.node.schema.format.SchemaWalk;
 import java.io.ByteArrayOutputStream;
@@ -15,12 +16,16 @@ import org.apache.avro.Schema;
 import org.apache.avro.io.BinaryEncoder;
 import org.apache.avro.io.EncoderFactory;
 import org.apache.avro.util.internal.Accessor;
+import tools.jackson.databind.JsonNode;
 
 /** Turns the JSON of one record into Avro's binary encoding. One thread. */
 final class AvroEncoder {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final BinaryEncoder out = EncoderFactory.get().directBinaryEncoder(bytes, null);
     private final SchemaWalk walk;
+    /** Avro has them as trees of Jackson 2. */
+    private final Map<Schema.Field, JsonNode> defaults = new IdentityHashMap<>();
+
 
     AvroEncoder(SchemaWalk walk) {
         this.walk = walk;
@@ -29,7 +34,7 @@ final class AvroEncoder {
     byte[] encode(Schema type, JsonNode value) {
         if (type.getType() == Schema.Type.BYTES) {
             // Confluent's serializers write no length if the whole record is bytes.
-            return raw(type, value, AvroNotation.READABLE).asText().getBytes(ISO_8859_1);
+            return raw(type, value, AvroNotation.READABLE).asString().getBytes(ISO_8859_1);
         }
         write("", type, value, AvroNotation.READABLE);
         return bytes.toByteArray();
@@ -53,12 +58,12 @@ final class AvroEncoder {
                 case NULL -> out.writeNull();
                 case BOOLEAN -> out.writeBoolean(raw.asBoolean());
                 case INT, LONG -> out.writeLong(raw.asLong());
-                case FLOAT -> out.writeFloat(Float.parseFloat(raw.asText()));
-                case DOUBLE -> out.writeDouble(Double.parseDouble(raw.asText()));
-                case STRING -> out.writeString(raw.asText());
-                case BYTES -> out.writeBytes(raw.asText().getBytes(ISO_8859_1));
-                case FIXED -> out.writeFixed(raw.asText().getBytes(ISO_8859_1));
-                case ENUM -> out.writeEnum(type.getEnumOrdinal(raw.asText()));
+                case FLOAT -> out.writeFloat(Float.parseFloat(raw.asString()));
+                case DOUBLE -> out.writeDouble(Double.parseDouble(raw.asString()));
+                case STRING -> out.writeString(raw.asString());
+                case BYTES -> out.writeBytes(raw.asString().getBytes(ISO_8859_1));
+                case FIXED -> out.writeFixed(raw.asString().getBytes(ISO_8859_1));
+                case ENUM -> out.writeEnum(type.getEnumOrdinal(raw.asString()));
                 case ARRAY -> writeArray(type, raw, notation);
                 case MAP -> writeMap(type, raw, notation);
                 case RECORD -> writeRecord(type, raw, notation);
@@ -109,7 +114,8 @@ final class AvroEncoder {
     }
 
     private void writeDefault(Schema.Field field) {
-        write(field.name(), field.schema(), Accessor.defaultValue(field), AvroNotation.DEFAULT);
+        JsonNode value = defaults.computeIfAbsent(field, _ -> JsonText.readSchema(Accessor.defaultValue(field).toString()));
+write(field.name(), field.schema(), value, AvroNotation.DEFAULT);
     }
 
     /** A field that is unknown or missing. Avro ignores unknown fields in a default. */
@@ -132,7 +138,7 @@ final class AvroEncoder {
         Optional<Schema> named = notation.namedBranch(union, value);
         Schema branch = named.orElseGet(() -> plainBranch(union, value, notation));
         out.writeIndex(union.getIndexNamed(branch.getFullName()));
-        write("", branch, named.isPresent() ? value.elements().next() : value, notation);
+        write("", branch, named.isPresent() ? value.iterator().next() : value, notation);
     }
 
     private Schema plainBranch(Schema union, JsonNode value, AvroNotation notation) {

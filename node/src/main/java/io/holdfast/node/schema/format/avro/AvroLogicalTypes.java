@@ -2,10 +2,6 @@ package io.holdfast.node.schema.format.avro;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
-import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.holdfast.node.schema.format.FieldKind;
 import io.holdfast.node.schema.format.SchemaWalk;
 import java.math.BigDecimal;
@@ -28,6 +24,10 @@ import java.util.regex.Pattern;
 import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Converts between the readable form of a logical type and the JSON of its underlying type. There, bytes are the
@@ -71,7 +71,7 @@ final class AvroLogicalTypes {
         return switch (form(type)) {
             case PLAIN -> raw;
             case DECIMAL -> {
-                byte[] bytes = raw.asText().getBytes(ISO_8859_1);
+                byte[] bytes = raw.asString().getBytes(ISO_8859_1);
                 BigInteger unscaled = bytes.length == 0 ? BigInteger.ZERO : new BigInteger(bytes);
                 if (unscaled.bitLength() > DECIMAL_BITS_MAX) {
                     throw walk.error("the decimal has more than " + PRECISION_MAX + " digits");
@@ -79,18 +79,18 @@ final class AvroLogicalTypes {
                 yield DecimalNode.valueOf(new BigDecimal(unscaled, decimal(type).getScale()));
             }
             case UUID -> {
-                ByteBuffer bytes = ISO_8859_1.encode(raw.asText());
-                yield TextNode.valueOf(new UUID(bytes.getLong(), bytes.getLong()).toString());
+                ByteBuffer bytes = ISO_8859_1.encode(raw.asString());
+                yield StringNode.valueOf(new UUID(bytes.getLong(), bytes.getLong()).toString());
             }
-            case DATE -> TextNode.valueOf(LocalDate.ofEpochDay(raw.asLong()).toString());
+            case DATE -> StringNode.valueOf(LocalDate.ofEpochDay(raw.asLong()).toString());
             case TIME -> {
                 OffsetDateTime time = time(type, raw);
                 yield time.toLocalDate().equals(LocalDate.EPOCH)
-                        ? TextNode.valueOf(DateTimeFormatter.ISO_LOCAL_TIME.format(time))
+                        ? StringNode.valueOf(DateTimeFormatter.ISO_LOCAL_TIME.format(time))
                         : raw;
             }
-            case TIMESTAMP -> TextNode.valueOf(time(type, raw).toInstant().toString());
-            case LOCAL_TIMESTAMP -> TextNode.valueOf(DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time(type, raw)));
+            case TIMESTAMP -> StringNode.valueOf(time(type, raw).toInstant().toString());
+            case LOCAL_TIMESTAMP -> StringNode.valueOf(DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time(type, raw)));
         };
     }
 
@@ -103,10 +103,10 @@ final class AvroLogicalTypes {
     /** Empty if the type cannot hold the value without loss. A date or a time may also be given as its number. */
     static Optional<JsonNode> raw(Schema type, JsonNode value) {
         Form form = form(type);
-        if (form == Form.PLAIN || (form != Form.DECIMAL && !value.isTextual())) {
+        if (form == Form.PLAIN || (form != Form.DECIMAL && !value.isString())) {
             return Optional.of(value);
         }
-        String text = value.asText();
+        String text = value.asString("");
         try {
             return switch (form) {
                 case DECIMAL ->
@@ -150,7 +150,7 @@ final class AvroLogicalTypes {
     }
 
     static JsonNode bytes(byte[] bytes) {
-        return TextNode.valueOf(new String(bytes, ISO_8859_1));
+        return StringNode.valueOf(new String(bytes, ISO_8859_1));
     }
 
     /** Absent without a readable form. A number for a date is more likely a spreadsheet's, which begins in 1900. */

@@ -2,7 +2,6 @@ package io.holdfast.node.schema.format.avro;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.node.schema.format.FieldKind;
 import io.holdfast.node.schema.format.SchemaWalk;
 import java.math.BigDecimal;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.avro.Schema;
+import tools.jackson.databind.JsonNode;
 
 /** Which JSON stands for a value of an Avro type. Looks only at the outermost level, so a union needs no backtracking. */
 enum AvroNotation {
@@ -35,11 +35,11 @@ enum AvroNotation {
             case INT -> raw.canConvertToInt() && raw.canConvertToExactIntegral();
             case LONG -> raw.canConvertToLong() && raw.canConvertToExactIntegral();
             case FLOAT, DOUBLE ->
-                NOT_FINITE.contains(raw.asText()) || (raw.isNumber() && !NOT_FINITE.contains(rounded(type, raw)));
-            case STRING -> raw.isTextual() && UTF_8.newEncoder().canEncode(raw.asText());
+                NOT_FINITE.contains(raw.asString("")) || (raw.isNumber() && !NOT_FINITE.contains(rounded(type, raw)));
+            case STRING -> raw.isString() && UTF_8.newEncoder().canEncode(raw.asString());
             case BYTES -> isBytes(raw);
-            case FIXED -> raw.asText().length() == type.getFixedSize() && isBytes(raw);
-            case ENUM -> raw.isTextual() && type.hasEnumSymbol(raw.asText());
+            case FIXED -> raw.asString("").length() == type.getFixedSize() && isBytes(raw);
+            case ENUM -> raw.isString() && type.hasEnumSymbol(raw.asString());
             case ARRAY -> raw.isArray();
             case MAP, RECORD -> raw.isObject();
             case UNION -> true;
@@ -60,14 +60,14 @@ enum AvroNotation {
     }
 
     private static boolean isBytes(JsonNode raw) {
-        return raw.isTextual() && raw.asText().chars().allMatch(one -> one <= 0xFF);
+        return raw.isString() && raw.asString().chars().allMatch(one -> one <= 0xFF);
     }
 
     private static String rounded(Schema type, JsonNode number) {
         return switch (type.getType()) {
-            case FLOAT -> Float.toString(Float.parseFloat(number.asText()));
-            case DOUBLE -> Double.toString(Double.parseDouble(number.asText()));
-            default -> number.asText();
+            case FLOAT -> Float.toString(Float.parseFloat(number.asString("")));
+            case DOUBLE -> Double.toString(Double.parseDouble(number.asString("")));
+            default -> number.asString("");
         };
     }
 
@@ -76,7 +76,8 @@ enum AvroNotation {
         if (this == DEFAULT || !value.isObject() || value.size() != 1) {
             return Optional.empty();
         }
-        return Optional.ofNullable(union.getIndexNamed(value.fieldNames().next()))
+        return Optional.ofNullable(
+                        union.getIndexNamed(value.propertyNames().iterator().next()))
                 .map(index -> union.getTypes().get(index));
     }
 
@@ -99,7 +100,8 @@ enum AvroNotation {
     }
 
     private static boolean rounds(Schema type, JsonNode value) {
-        return value.isNumber() && new BigDecimal(rounded(type, value)).compareTo(new BigDecimal(value.asText())) != 0;
+        return value.isNumber()
+                && new BigDecimal(rounded(type, value)).compareTo(new BigDecimal(value.asString(""))) != 0;
     }
 
     String mismatch(Schema type, JsonNode value) {

@@ -1,6 +1,5 @@
 package io.holdfast.node.schema.format.avro;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Splitter;
 import io.holdfast.node.schema.format.FieldKind;
 import io.holdfast.node.schema.format.Incompatibility;
@@ -19,6 +18,7 @@ import java.util.stream.Stream;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** An Avro schema. Its text is the one that Avro's Java library prints, with referenced types as names. */
 public final class AvroSchema implements ParsedSchema {

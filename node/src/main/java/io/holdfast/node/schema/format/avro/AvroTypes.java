@@ -1,8 +1,5 @@
 package io.holdfast.node.schema.format.avro;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.node.schema.format.JsonText;
 import io.holdfast.node.schema.format.SchemaException;
 import io.holdfast.node.schema.format.SchemaLimits;
@@ -16,6 +13,9 @@ import org.apache.avro.NameValidator;
 import org.apache.avro.ParseContext;
 import org.apache.avro.Schema;
 import org.apache.avro.util.SchemaResolver;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The result of Avro's parser, which gets only input that it can finish quickly.
@@ -63,8 +63,8 @@ record AvroTypes(Schema root, List<Schema> own, List<Schema> referenced) {
             for (int i = 0; i < union.size(); i++) {
                 union.set(i, rewrite(union.get(i), visitor));
             }
-        } else if (type.path("type").isTextual()) {
-            String kind = type.get("type").asText();
+        } else if (type.path("type").isString()) {
+            String kind = type.get("type").asString("");
             if (!KINDS.contains(kind)) {
                 return type.get("type");
             }
@@ -91,12 +91,12 @@ record AvroTypes(Schema root, List<Schema> own, List<Schema> referenced) {
     }
 
     private static void checkNames(JsonNode part) {
-        String name = part.path("name").asText();
-        if (name.length() + part.path("namespace").asText().length() > NAME_CHARS_MAX) {
+        String name = part.path("name").asString("");
+        if (name.length() + part.path("namespace").asString("").length() > NAME_CHARS_MAX) {
             throw new SchemaException(SchemaWalk.shortened(name) + ": a name with its namespace may have at most "
                     + NAME_CHARS_MAX + " characters");
         }
-        if (!part.path("symbols").valueStream().allMatch(JsonNode::isTextual)) {
+        if (!part.path("symbols").valueStream().allMatch(JsonNode::isString)) {
             throw new SchemaException(name + ": symbols must be strings");
         }
     }

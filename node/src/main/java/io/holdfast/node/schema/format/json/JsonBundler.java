@@ -1,9 +1,5 @@
 package io.holdfast.node.schema.format.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.node.schema.format.SchemaWalk;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,6 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Checks the keywords of a schema and makes a {@link JsonBundle}. The differences between drafts end here. One thread. */
 final class JsonBundler {
@@ -117,8 +117,8 @@ final class JsonBundler {
     }
 
     private JsonNode reference(JsonNode source, String keyword) {
-        String reference = expect(source.get(keyword), source.get(keyword).isTextual(), "a string")
-                .asText();
+        String reference = expect(source.get(keyword), source.get(keyword).isString(), "a string")
+                .asString("");
         return link(
                 reference,
                 documents
@@ -155,7 +155,7 @@ final class JsonBundler {
                 yield NODES.numberNode(value.canConvertToInt() ? value.asInt() : Integer.MAX_VALUE);
             }
             case "pattern" -> {
-                patterns.add(expect(value, value.isTextual(), "a string").asText());
+                patterns.add(expect(value, value.isString(), "a string").asString());
                 yield value;
             }
             case "not",
@@ -180,14 +180,14 @@ final class JsonBundler {
         for (JsonNode type : value.isArray() ? value : List.of(value)) {
             expect(
                     type,
-                    type.isTextual() && JsonValueRules.TYPES.contains(type.asText()),
+                    type.isString() && JsonValueRules.TYPES.contains(type.asString()),
                     "one of " + JsonValueRules.TYPES);
         }
         return value;
     }
 
     private JsonNode names(JsonNode value) {
-        return expect(value, value.isArray() && value.valueStream().allMatch(JsonNode::isTextual), "an array of names");
+        return expect(value, value.isArray() && value.valueStream().allMatch(JsonNode::isString), "an array of names");
     }
 
     private JsonNode schemas(JsonNode value) {

@@ -1,8 +1,5 @@
 package io.holdfast.node.schema.format.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 import io.holdfast.node.schema.format.Incompatibility;
 import io.holdfast.node.schema.format.SchemaWalk;
@@ -16,6 +13,9 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Whether a reader's schema accepts all that a writer's does. This class takes references and combinations apart, until
@@ -106,7 +106,7 @@ final class JsonCompatibility {
     }
 
     private static JsonNode branches(JsonNode union) {
-        return union.elements().next();
+        return union.iterator().next();
     }
 
     private static boolean isIntersection(JsonNode schema) {
@@ -160,7 +160,7 @@ final class JsonCompatibility {
         } else if (candidates.isEmpty()) {
             comparison.report(
                     "",
-                    "the reader's " + reader.fieldNames().next() + " lacks the writer's type "
+                    "the reader's " + reader.propertyNames().iterator().next() + " lacks the writer's type "
                             + JsonValueRules.describe(types));
         } else if (writer.path("type").size() > 1) {
             byType.computeIfAbsent(

@@ -1,7 +1,5 @@
 package io.holdfast.node.schema.format.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.google.common.base.CharMatcher;
 import io.holdfast.node.schema.format.SchemaWalk;
 import io.holdfast.node.schema.format.TypeComparison;
@@ -10,6 +8,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
 
 /** Compares what two plain schemas say about properties and items. A missing node accepts all values. One thread. */
 final class JsonContentRules {
@@ -151,7 +151,7 @@ final class JsonContentRules {
                         <= writer.path("minContains").asInt(1)
                 && comparison.reads(reader.get("contains"), writer.get("contains"))
                 && (!reader.has("maxContains")
-                        || (reader.get("maxContains").asInt()
+                        || (reader.get("maxContains").asInt(0)
                                         >= writer.path("maxContains").asInt(Integer.MAX_VALUE)
                                 && comparison.reads(writer.get("contains"), reader.get("contains"))));
     }
@@ -173,15 +173,15 @@ final class JsonContentRules {
 
     private Set<String> keys(JsonNode reader, JsonNode writer, String keyword) {
         Set<String> keys = new LinkedHashSet<>();
-        reader.path(keyword).fieldNames().forEachRemaining(keys::add);
-        writer.path(keyword).fieldNames().forEachRemaining(keys::add);
+        reader.path(keyword).propertyNames().forEach(keys::add);
+        writer.path(keyword).propertyNames().forEach(keys::add);
         comparison.step(keys.size());
         return keys;
     }
 
     private Set<String> names(JsonNode array) {
         comparison.step(1 + array.size());
-        return array.valueStream().map(JsonNode::asText).collect(Collectors.toCollection(LinkedHashSet::new));
+        return array.valueStream().map(JsonNode::asString).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     private static JsonNode or(JsonNode schema, JsonNode fallback) {

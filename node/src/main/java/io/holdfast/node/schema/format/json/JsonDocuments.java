@@ -2,8 +2,6 @@ package io.holdfast.node.schema.format.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
 import io.holdfast.node.schema.format.JsonText;
 import io.holdfast.node.schema.format.SchemaException;
 import io.holdfast.node.schema.format.SchemaWalk;
@@ -17,6 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
 
 /** Finds the target of a {@code $ref} in a schema and its references. An address is only a name here. One thread. */
 final class JsonDocuments {
@@ -46,7 +46,7 @@ final class JsonDocuments {
     }
 
     private Resource add(JsonNode root, String base, int inheritedDraft) {
-        var declared = DRAFT.matcher(root.path("$schema").asText());
+        var declared = DRAFT.matcher(root.path("$schema").asString(""));
         int draft = declared.matches() ? Integer.parseInt(declared.group(1)) : inheritedDraft;
         Resource resource = new Resource(root, resolve(base, address(id(root, draft))), draft, new HashMap<>());
         byAddress.putIfAbsent(resource.address(), resource);
@@ -58,8 +58,8 @@ final class JsonDocuments {
         owners.put(schema, owner);
         for (String anchor : List.of(
                 fragment(id(schema, owner.draft())),
-                schema.path("$anchor").asText(),
-                schema.path("$dynamicAnchor").asText())) {
+                schema.path("$anchor").asString(""),
+                schema.path("$dynamicAnchor").asString(""))) {
             owner.anchors().putIfAbsent(anchor, schema);
         }
         forEachChild(schema, child -> {
@@ -92,7 +92,7 @@ final class JsonDocuments {
 
     /** A dynamic reference leads to the main document if that has the anchor, and is an ordinary reference otherwise. */
     Optional<JsonNode> target(JsonNode schema, String keyword) {
-        String reference = schema.get(keyword).asText();
+        String reference = schema.get(keyword).asString("");
         String address = address(reference);
         String fragment = fragment(reference);
         Resource from = owners.getOrDefault(schema, main);
@@ -120,14 +120,14 @@ final class JsonDocuments {
 
     private static boolean isDynamic(JsonNode target, String keyword, String fragment) {
         return switch (keyword) {
-            case "$dynamicRef" -> fragment.equals(target.path("$dynamicAnchor").textValue());
-            case "$recursiveRef" -> target.path("$recursiveAnchor").asBoolean();
+            case "$dynamicRef" -> fragment.equals(target.path("$dynamicAnchor").stringValue(null));
+            case "$recursiveRef" -> target.path("$recursiveAnchor").asBoolean(false);
             default -> false;
         };
     }
 
     private static String id(JsonNode schema, int draft) {
-        return schema.path(draft == 4 ? "id" : "$id").asText();
+        return schema.path(draft == 4 ? "id" : "$id").asString("");
     }
 
     private static String address(String reference) {

@@ -1,12 +1,12 @@
 package io.holdfast.node.schema.format.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Proposes simple values for a schema, and values at its bounds. Only a validator can say which of them are valid. One thread. */
 final class JsonExamples {
@@ -41,13 +41,13 @@ final class JsonExamples {
         JsonNode type = schema.path("type");
         Stream<String> types = type.isMissingNode()
                 ? JsonValueRules.TYPES.stream()
-                : (type.isTextual() ? Stream.of(type) : type.valueStream()).map(JsonNode::asText);
+                : (type.isString() ? Stream.of(type) : type.valueStream()).map(JsonNode::asString);
         return types.flatMap(name -> switch (name) {
             case "null" -> Stream.of(NODES.nullNode());
             case "boolean" -> Stream.of(NODES.booleanNode(true), NODES.booleanNode(false));
             case "string" ->
                 Stream.of(count(schema, "minLength"), count(schema, "maxLength"), 1)
-                        .map(length -> NODES.textNode("a".repeat(length)));
+                        .map(length -> NODES.stringNode("a".repeat(length)));
             case "array" -> Stream.of(array(schema, levels));
             case "object" -> Stream.of(object(schema, levels));
             default -> numbers(schema);
@@ -86,7 +86,7 @@ final class JsonExamples {
     private JsonNode object(JsonNode schema, int levels) {
         ObjectNode object = NODES.objectNode();
         for (JsonNode name : schema.path("required")) {
-            object.set(name.asText(), member(schema.path("properties").path(name.asText()), levels));
+            object.set(name.asString(""), member(schema.path("properties").path(name.asString("")), levels));
         }
         return object;
     }

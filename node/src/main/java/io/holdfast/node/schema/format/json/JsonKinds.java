@@ -1,6 +1,5 @@
 package io.holdfast.node.schema.format.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.node.schema.format.FieldKind;
 import io.holdfast.node.schema.format.SchemaWalk;
 import java.util.EnumSet;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Finds what a schema permits for a record or one of its properties. It follows references and combinations, but no conditions. One thread. */
 final class JsonKinds {
@@ -66,7 +66,7 @@ final class JsonKinds {
     private static void restrict(Set<FieldKind> kinds, JsonNode plain) {
         JsonNode type = plain.path("type");
         if (!type.isMissingNode()) {
-            kinds.retainAll(kindsOf((type.isTextual() ? Stream.of(type) : type.valueStream()).map(JsonNode::asText)));
+            kinds.retainAll(kindsOf((type.isString() ? Stream.of(type) : type.valueStream()).map(JsonNode::asString)));
         }
         if (plain.has("enum")) {
             kinds.retainAll(kindsOf(plain.get("enum").valueStream().map(JsonValueRules::typeOf)));

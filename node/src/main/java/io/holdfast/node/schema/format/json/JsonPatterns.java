@@ -1,6 +1,5 @@
 package io.holdfast.node.schema.format.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.regex.RegularExpressions;
 import io.holdfast.node.schema.format.SchemaException;
 import io.holdfast.node.schema.format.SchemaWalk;
@@ -13,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import tools.jackson.databind.JsonNode;
 
 /** The regular expressions of one operation, which share a limit of time. One thread. */
 final class JsonPatterns {

@@ -2,7 +2,6 @@ package io.holdfast.node.schema.format.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Suppliers;
 import io.holdfast.node.schema.format.FieldKind;
 import io.holdfast.node.schema.format.Incompatibility;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** A JSON Schema. Its text is the source without white space; the order of the keys stays. */
 public final class JsonSchema implements ParsedSchema {

@@ -1,6 +1,5 @@
 package io.holdfast.node.schema.format.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
@@ -11,6 +10,7 @@ import io.holdfast.node.schema.format.SchemaLimits;
 import io.holdfast.node.schema.format.SchemaWalk;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** Checks records with networknt's validator, within limits. Any thread; one record at a time. */
 final class JsonValidator {

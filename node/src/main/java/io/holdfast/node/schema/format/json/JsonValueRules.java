@@ -1,6 +1,5 @@
 package io.holdfast.node.schema.format.json;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.node.schema.format.JsonText;
 import io.holdfast.node.schema.format.SchemaWalk;
 import io.holdfast.node.schema.format.TypeComparison;
@@ -12,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** Compares the keywords of two plain schemas that contain no further schema: types, enums and bounds. One thread. */
 final class JsonValueRules {
@@ -43,8 +43,8 @@ final class JsonValueRules {
         JsonNode type = schema.path("type");
         comparison.step(type.size());
         Set<String> declared = new TreeSet<>(type.isMissingNode() ? TYPES : List.of());
-        for (JsonNode name : type.isTextual() ? List.of(type) : type) {
-            declared.add(name.asText());
+        for (JsonNode name : type.isString() ? List.of(type) : type) {
+            declared.add(name.asString(""));
         }
         if (declared.contains("number")) {
             declared.add("integer");
@@ -102,7 +102,8 @@ final class JsonValueRules {
                     reader,
                     writer,
                     "uniqueItems",
-                    unique -> !unique.asBoolean() || writer.path("uniqueItems").asBoolean());
+                    unique -> !unique.asBoolean(false)
+                            || writer.path("uniqueItems").asBoolean(false));
         }
         if (written.contains("object")) {
             compareCounts(reader, writer, "minProperties", "maxProperties");
@@ -135,7 +136,7 @@ final class JsonValueRules {
 
     private static String spelling(JsonNode value) {
         if (value.canConvertToLong() && value.canConvertToExactIntegral()) {
-            return Long.toString(value.asLong());
+            return Long.toString(value.asLong(0));
         }
         return value.isNumber()
                 ? value.decimalValue().stripTrailingZeros().toString()
@@ -164,8 +165,8 @@ final class JsonValueRules {
     }
 
     private void compareCounts(JsonNode reader, JsonNode writer, String least, String most) {
-        check(reader, writer, least, bound -> writer.path(least).asInt(0) >= bound.asInt());
-        check(reader, writer, most, bound -> writer.path(most).asInt(Integer.MAX_VALUE) <= bound.asInt());
+        check(reader, writer, least, bound -> writer.path(least).asInt(0) >= bound.asInt(0));
+        check(reader, writer, most, bound -> writer.path(most).asInt(Integer.MAX_VALUE) <= bound.asInt(0));
     }
 
     private void check(JsonNode reader, JsonNode writer, String keyword, Predicate<JsonNode> isKept) {
@@ -173,9 +174,9 @@ final class JsonValueRules {
             comparison.report(
                     "",
                     "the reader has " + keyword + " "
-                            + SchemaWalk.shortened(reader.get(keyword).asText()) + ", and the writer has "
+                            + SchemaWalk.shortened(reader.get(keyword).asString("")) + ", and the writer has "
                             + (writer.has(keyword)
-                                    ? SchemaWalk.shortened(writer.get(keyword).asText())
+                                    ? SchemaWalk.shortened(writer.get(keyword).asString(""))
                                     : "none"));
         }
     }

@@ -1,8 +1,5 @@
 package io.holdfast.node.schema.format.pulsar;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.node.schema.format.Incompatibility;
 import io.holdfast.node.schema.format.JsonText;
 import io.holdfast.node.schema.format.ParsedSchema;
@@ -13,6 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A type of Pulsar with its definition and properties, as a JSON object. See docs/formats/schemas.md. */
 public final class PulsarSchema implements ParsedSchema {
@@ -26,15 +26,15 @@ public final class PulsarSchema implements ParsedSchema {
     private final List<PulsarSchema> keyAndValue;
 
     private PulsarSchema(JsonNode source) {
-        if (!source.path("type").isTextual()) {
+        if (!source.path("type").isString()) {
             throw new SchemaException("a schema of Pulsar is an object with a type, such as {\"type\":\"STRING\"}");
         }
         this.source = source;
-        type = source.path("type").asText();
-        String definition = source.path("schema").asText();
+        type = source.path("type").asString("");
+        String definition = source.path("schema").asString("");
         avro = type.equals("AVRO") || type.equals("JSON") ? (AvroSchema) AvroSchema.parse(definition, Map.of()) : null;
         rootMessage = type.equals("PROTOBUF_NATIVE")
-                ? JsonText.readSchema(definition).path("rootMessageTypeName").asText()
+                ? JsonText.readSchema(definition).path("rootMessageTypeName").asString("")
                 : "";
         keyAndValue = type.equals("KEY_VALUE")
                 ? List.of(new PulsarSchema(source.path("key")), new PulsarSchema(source.path("value")))
@@ -59,7 +59,7 @@ public final class PulsarSchema implements ParsedSchema {
     private ObjectNode normalized() {
         ObjectNode normal = JsonNodeFactory.instance.objectNode().put("type", type);
         if (keyAndValue.isEmpty()) {
-            return normal.put("schema", avro == null ? source.path("schema").asText() : avro.normalizedText());
+            return normal.put("schema", avro == null ? source.path("schema").asString("") : avro.normalizedText());
         }
         normal.set("key", keyAndValue.get(0).normalized());
         return normal.set("value", keyAndValue.get(1).normalized());

@@ -2,9 +2,9 @@ package io.holdfast.node.schema.format.pulsar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.holdfast.node.schema.format.ParsedSchema;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 class PulsarSchemaTest {
     @Test
