@@ -1,10 +1,10 @@
 # Part of the tests in this folder, after sandbox.sh: machines with Debian, systemd, sshd and Java, each in namespaces of its own.
 # The test's namespace is the workstation, 10.0.0.254. Needs the packages mmdebstrap, systemd-container and openssh-client.
 # shellcheck shell=sh disable=SC2154 # the variables are those of sandbox.sh
-image=$cache/debian-bookworm
+image=$cache/debian-trixie
 if [ ! -d "$image" ]; then
   mkdir -p "$cache"
-  mmdebstrap --variant=apt --include=systemd-sysv,dbus,openssh-server,default-jre-headless bookworm "$image.$$"
+  mmdebstrap --variant=apt --include=systemd-sysv,dbus,openssh-server,openjdk-25-jre-headless trixie "$image.$$"
   mv "$image.$$" "$image"
 fi
 

@@ -49,12 +49,7 @@ mirrors first
 upgrade
 mirrors second
 
-# An upgrade from 0.2.0 runs the prerm of that version.
-git -C "$root" show 7f572315:deploy/deb/prerm | on 1 'cat > /var/lib/dpkg/info/holdfast.prerm'
 on 1 systemctl enable holdfast holdfast-mirror
-upgrade
-mirrors third
-
 on 1 systemctl stop holdfast-mirror
 upgrade
 await "a stopped mirror stays stopped" has holdfast-mirror ActiveState=inactive

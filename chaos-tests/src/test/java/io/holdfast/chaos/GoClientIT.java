@@ -38,7 +38,7 @@ class GoClientIT extends PackageTests {
         exportVariables();
         shell.run(quoted("client/go/pack.sh") + " .");
         shell.run("tar -xzf holdfast-go-*.tar.gz && mkdir -p app/guide");
-        Files.writeString(folder.resolve("app/guide/main.go"), guideAsProgram());
+        Files.writeString(folder.resolve("app/guide/main.go"), GoGuide.program(Manual.CURRENT));
 
         buildApplication("../holdfast-go", "three_readers");
 
@@ -46,7 +46,7 @@ class GoClientIT extends PackageTests {
                 .containsExactlyElementsOf(Stream.of("log", "queue", "subscriber")
                         .flatMap(reader -> IntStream.rangeClosed(1, 5).mapToObj(number -> reader + ": " + number))
                         .toList());
-        assertThat(shell.run("./guide").lines()).containsExactlyElementsOf(findInGuide("// prints (.*)"));
+        assertThat(shell.run("./guide").lines()).containsExactlyElementsOf(Manual.CURRENT.find("// prints (.*)", GoGuide.PAGES));
     }
 
     @Test
@@ -74,38 +74,6 @@ class GoClientIT extends PackageTests {
                 go mod tidy
                 go build -ldflags=-w -o .. ./...
                 """.formatted(quoted("examples/go/" + example), replacement));
-    }
-
-    /** The first block of code creates the client. The last one is a test, which is only compiled. */
-    private static String guideAsProgram() throws IOException {
-        List<String> blocks = findInGuide("(?s)```go\n(.*?)```");
-        String parts = blocks.subList(1, blocks.size() - 1).stream()
-                .map(block -> "part(func(ctx context.Context, stop func()) {\n" + block + "})\n")
-                .collect(Collectors.joining());
-        return """
-                package main
-                import ("context"; "fmt"; "testing"; "time")
-                import (holdfast "holdfast.invalid/client"; pb "holdfast.invalid/client/holdfastv1")
-                import "holdfast.invalid/client/holdfastavro"
-                import _ "holdfast.invalid/client/holdfastjson"
-                import "holdfast.invalid/client/holdfastotel"
-                import _ "holdfast.invalid/client/holdfastproto"
-                import "holdfast.invalid/client/holdfasttest"
-                func check(err error) { if err != nil { panic(err) } }
-                func part(run func(context.Context, func())) {
-                    ctx, stop := context.WithCancel(context.Background())
-                    defer stop()
-                    run(ctx, stop)
-                }
-                func main() {
-                %s%s}
-                %s""".formatted(blocks.get(0), parts, blocks.get(blocks.size() - 1));
-    }
-
-    private static List<String> findInGuide(String pattern) throws IOException {
-        return Stream.concat(
-                        find(pattern, "docs/guide/go.md").stream(), find(pattern, "docs/guide/go-advanced.md").stream())
-                .toList();
     }
 
     @Test
