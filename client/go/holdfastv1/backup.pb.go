@@ -41,7 +41,7 @@ type RestoreBatchesRequest struct {
 	// first_offset. Any other log stays as it is, and next_offset says where it
 	// ends.
 	SkipFrom *uint64 `protobuf:"varint,5,opt,name=skip_from,json=skipFrom,proto3,oneof" json:"skip_from,omitempty"`
-	// Instead of batches, from feature level 3 on: batches from first_offset on, in
+	// Instead of batches: batches from first_offset on, in
 	// order. Several must fit the node's batch limit with 64 bytes more for each.
 	PlacedBatches []*PlacedBatch `protobuf:"bytes,6,rep,name=placed_batches,json=placedBatches,proto3" json:"placed_batches,omitempty"`
 	unknownFields protoimpl.UnknownFields

@@ -342,7 +342,7 @@ type PartitionCut struct {
 	// So many of the offsets were skipped by a recovery or a restore.
 	Skipped uint64 `protobuf:"varint,9,opt,name=skipped,proto3" json:"skipped,omitempty"`
 	// Opaque, for RestoreProgress: the unrelayed records, which queues lack them, and the removed
-	// bindings that they need. Empty without such records, and below feature level 4.
+	// bindings that they need. Empty without such records.
 	RelayState []byte `protobuf:"bytes,10,opt,name=relay_state,json=relayState,proto3" json:"relay_state,omitempty"`
 	// Opaque, for CopyNumbers: the last numbers of producers, if the topic has `deduplicate`.
 	Numbers []byte `protobuf:"bytes,11,opt,name=numbers,proto3" json:"numbers,omitempty"`
@@ -881,7 +881,7 @@ type RestoreProgressRequest struct {
 	Unrelayed []uint64 `protobuf:"varint,5,rep,packed,name=unrelayed,proto3" json:"unrelayed,omitempty"`
 	// As in TopicCut, for the whole topic. Needs the permission to create these subjects.
 	FormerSubjects map[string]int64 `protobuf:"bytes,6,rep,name=former_subjects,json=formerSubjects,proto3" json:"former_subjects,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
-	// As in PartitionCut. It replaces unrelayed. Needs feature level 4, and the permission to alter the cluster.
+	// As in PartitionCut. It replaces unrelayed. Needs the permission to alter the cluster.
 	RelayState    []byte `protobuf:"bytes,7,opt,name=relay_state,json=relayState,proto3" json:"relay_state,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

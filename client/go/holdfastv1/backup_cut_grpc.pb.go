@@ -30,7 +30,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // Gives a backup a cut: the positions of all groups and the ends of all logs, chosen
-// so that they fit together. Needs feature level 3. Any node takes any request.
+// so that they fit together. Any node takes any request.
 //
 // A backup reads exchanges, bindings and retained messages after its cut, and sessions
 // and snapshots before it.
@@ -103,7 +103,7 @@ func (c *backupCutServiceClient) RestoreProgress(ctx context.Context, in *Restor
 // for forward compatibility.
 //
 // Gives a backup a cut: the positions of all groups and the ends of all logs, chosen
-// so that they fit together. Needs feature level 3. Any node takes any request.
+// so that they fit together. Any node takes any request.
 //
 // A backup reads exchanges, bindings and retained messages after its cut, and sessions
 // and snapshots before it.

@@ -677,8 +677,7 @@ type Record struct {
 	// duplicate while the first is undecided, and for up to 2 minutes after its commit.
 	//
 	// Until the commit, stored as header holdfast-prepared-by. A record with that header and
-	// without this field is refused. A node of a version before feature level 4 ignores the
-	// field, so open WatchPrepared first: it fails below that level.
+	// without this field is refused.
 	PreparedBy    *string `protobuf:"bytes,13,opt,name=prepared_by,json=preparedBy,proto3,oneof" json:"prepared_by,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -938,8 +937,8 @@ type ItemError struct {
 	// Begins with what to do.
 	Message string       `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
 	Outcome WriteOutcome `protobuf:"varint,3,opt,name=outcome,proto3,enum=holdfast.v1.WriteOutcome" json:"outcome,omitempty"`
-	// Wait at least for this time before you send the same request again. From version 0.3
-	// on, each temporary failure has it; 0 leaves the pause to you.
+	// Wait at least for this time before you send the same request again. Each
+	// temporary failure has it; 0 leaves the pause to you.
 	RetryAfter    *durationpb.Duration `protobuf:"bytes,4,opt,name=retry_after,json=retryAfter,proto3" json:"retry_after,omitempty"`
 	Metadata      map[string]string    `protobuf:"bytes,5,rep,name=metadata,proto3" json:"metadata,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields

@@ -314,7 +314,6 @@ type HeartbeatRequest struct {
 	CreateWith *ConsumerGroupConfig `protobuf:"bytes,10,opt,name=create_with,json=createWith,proto3" json:"create_with,omitempty"`
 	// The time that the member allows its application for the records in its hands. It may
 	// keep a revoked partition for this long, if the group has the default rebalance_timeout.
-	// Below feature level 5, it counts only at the node that coordinates the group.
 	ProcessingTimeout *durationpb.Duration `protobuf:"bytes,11,opt,name=processing_timeout,json=processingTimeout,proto3" json:"processing_timeout,omitempty"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache

@@ -42,7 +42,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // Namespaces, exchanges, declared queues and bindings, as the clients of AMQP and STOMP
-// see them. Needs feature level 2. Any node takes any call. When a change is answered,
+// see them. Any node takes any call. When a change is answered,
 // each reachable node routes by it. To declare what exists with the same settings, or to
 // delete what does not exist, is no error. An empty namespace is "/", except in lists.
 type ExchangeServiceClient interface {
@@ -70,7 +70,7 @@ type ExchangeServiceClient interface {
 	DeleteQueue(ctx context.Context, in *DeleteQueueRequest, opts ...grpc.CallOption) (*DeleteQueueResponse, error)
 	Bind(ctx context.Context, in *BindRequest, opts ...grpc.CallOption) (*BindResponse, error)
 	// Records that producers write to the home of a subject are copied to the queues of
-	// amq.topic afterwards, from feature level 3 on. Retention keeps them until then. This
+	// amq.topic afterwards. Retention keeps them until then. This
 	// call waits for those copies, and so for open transactions before them, or fails.
 	Unbind(ctx context.Context, in *UnbindRequest, opts ...grpc.CallOption) (*UnbindResponse, error)
 	ListBindings(ctx context.Context, in *ListBindingsRequest, opts ...grpc.CallOption) (*ListBindingsResponse, error)
@@ -257,7 +257,7 @@ func (c *exchangeServiceClient) PublishToExchange(ctx context.Context, in *Publi
 // for forward compatibility.
 //
 // Namespaces, exchanges, declared queues and bindings, as the clients of AMQP and STOMP
-// see them. Needs feature level 2. Any node takes any call. When a change is answered,
+// see them. Any node takes any call. When a change is answered,
 // each reachable node routes by it. To declare what exists with the same settings, or to
 // delete what does not exist, is no error. An empty namespace is "/", except in lists.
 type ExchangeServiceServer interface {
@@ -285,7 +285,7 @@ type ExchangeServiceServer interface {
 	DeleteQueue(context.Context, *DeleteQueueRequest) (*DeleteQueueResponse, error)
 	Bind(context.Context, *BindRequest) (*BindResponse, error)
 	// Records that producers write to the home of a subject are copied to the queues of
-	// amq.topic afterwards, from feature level 3 on. Retention keeps them until then. This
+	// amq.topic afterwards. Retention keeps them until then. This
 	// call waits for those copies, and so for open transactions before them, or fails.
 	Unbind(context.Context, *UnbindRequest) (*UnbindResponse, error)
 	ListBindings(context.Context, *ListBindingsRequest) (*ListBindingsResponse, error)

@@ -358,8 +358,8 @@ type Sequence struct {
 	// If the partition does not know the producer, it continues it at first_sequence,
 	// instead of refusing the batch with UNKNOWN_PRODUCER. Earlier sequences are then
 	// refused with SEQUENCE_GAP. Set it only if all earlier batches have their result.
-	// A batch that the partition has stored and forgotten is stored again. Has no
-	// effect below feature level 2. It also passes a SEQUENCE_GAP with the detail
+	// A batch that the partition has stored and forgotten is stored again.
+	// It also passes a SEQUENCE_GAP with the detail
 	// may_resume, which a recovery of the partition has caused.
 	MayResume bool `protobuf:"varint,5,opt,name=may_resume,json=mayResume,proto3" json:"may_resume,omitempty"`
 	// None, or one number per record, such as its position in a source. Numbers can have
@@ -1808,7 +1808,7 @@ type PartitionOffset struct {
 	// The same offsets as ranges, ascending: the first of each, and the one after it.
 	Skipped []uint64 `protobuf:"varint,5,rep,packed,name=skipped,proto3" json:"skipped,omitempty"`
 	// With count_records: how many records the partition has before the offset. In a large
-	// compacted log, it can be an upper bound. Older nodes send none.
+	// compacted log, it can be an upper bound.
 	RecordsBefore *uint64 `protobuf:"varint,6,opt,name=records_before,json=recordsBefore,proto3,oneof" json:"records_before,omitempty"`
 	// The offset of the last record that exists before `offset`, if find_last was set.
 	// Absent: there is none, or the node is older.

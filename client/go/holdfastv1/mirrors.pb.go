@@ -96,8 +96,7 @@ func (x *TopicDefinition) GetEntry() *TopicEntry {
 type DescribeMirrorRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Topic string                 `protobuf:"bytes,1,opt,name=topic,proto3" json:"topic,omitempty"`
-	// Whether to compute MirrorPartition.retained_from and exceeds_size_limit, which reads
-	// the index of each log.
+	// Whether to compute MirrorPartition.retained_from, which reads the index of each log.
 	WithRetention bool `protobuf:"varint,2,opt,name=with_retention,json=withRetention,proto3" json:"with_retention,omitempty"`
 	// Whether to return MirrorPartition.numbers.
 	WithNumbers   bool `protobuf:"varint,3,opt,name=with_numbers,json=withNumbers,proto3" json:"with_numbers,omitempty"`
@@ -287,8 +286,6 @@ type MirrorPartition struct {
 	KeptOffset *uint64 `protobuf:"varint,22,opt,name=kept_offset,json=keptOffset,proto3,oneof" json:"kept_offset,omitempty"`
 	// As in PartitionCut. Only with_numbers.
 	Numbers []byte `protobuf:"bytes,23,opt,name=numbers,proto3" json:"numbers,omitempty"`
-	// Whether retain_bytes would delete records that retain_for keeps. Only with_retention.
-	ExceedsSizeLimit bool `protobuf:"varint,24,opt,name=exceeds_size_limit,json=exceedsSizeLimit,proto3" json:"exceeds_size_limit,omitempty"`
 	// As in PartitionCut.
 	LocalStartOffset uint64 `protobuf:"varint,25,opt,name=local_start_offset,json=localStartOffset,proto3" json:"local_start_offset,omitempty"`
 	unknownFields    protoimpl.UnknownFields
@@ -428,13 +425,6 @@ func (x *MirrorPartition) GetNumbers() []byte {
 		return x.Numbers
 	}
 	return nil
-}
-
-func (x *MirrorPartition) GetExceedsSizeLimit() bool {
-	if x != nil {
-		return x.ExceedsSizeLimit
-	}
-	return false
 }
 
 func (x *MirrorPartition) GetLocalStartOffset() uint64 {
@@ -1672,7 +1662,7 @@ const file_holdfast_v1_mirrors_proto_rawDesc = "" +
 	"\x0fformer_subjects\x18\b \x03(\v27.holdfast.v1.DescribeMirrorResponse.FormerSubjectsEntryR\x0eformerSubjects\x1aA\n" +
 	"\x13FormerSubjectsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\"\xf7\x04\n" +
+	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\"\xe3\x04\n" +
 	"\x0fMirrorPartition\x12,\n" +
 	"\x05error\x18\x01 \x01(\v2\x16.holdfast.v1.ItemErrorR\x05error\x12!\n" +
 	"\fstart_offset\x18\x02 \x01(\x04R\vstartOffset\x12#\n" +
@@ -1694,9 +1684,8 @@ const file_holdfast_v1_mirrors_proto_rawDesc = "" +
 	"\vkept_offset\x18\x16 \x01(\x04H\x00R\n" +
 	"keptOffset\x88\x01\x01\x12\x18\n" +
 	"\anumbers\x18\x17 \x01(\fR\anumbers\x12,\n" +
-	"\x12exceeds_size_limit\x18\x18 \x01(\bR\x10exceedsSizeLimit\x12,\n" +
 	"\x12local_start_offset\x18\x19 \x01(\x04R\x10localStartOffsetB\x0e\n" +
-	"\f_kept_offset\"\x16\n" +
+	"\f_kept_offsetJ\x04\b\x18\x10\x19R\x12exceeds_size_limit\"\x16\n" +
 	"\x14ExportOffsetsRequest\"\x83\x01\n" +
 	"\x15ExportOffsetsResponse\x123\n" +
 	"\x06header\x18\x01 \x01(\v2\x1b.holdfast.v1.ResponseHeaderR\x06header\x125\n" +

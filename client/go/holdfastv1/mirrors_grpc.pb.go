@@ -37,10 +37,10 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // The calls of `holdfast mirror`, which copies topics from a source with their offsets.
-// Needs feature level 3. Any node takes any request, and each can be repeated. Reads need
+// Any node takes any request, and each can be repeated. Reads need
 // the permissions of a backup, and writes the permission to alter the cluster.
 //
-// From feature level 4 on, `holdfast backup restore` uses them too, with a source that
+// `holdfast backup restore` uses them too, with a source that
 // begins with "backup:". Until such a topic is promoted, its calls need only permissions
 // on the topic, its subjects and its groups.
 //
@@ -58,10 +58,10 @@ type MirrorServiceClient interface {
 	CopyQueuePosition(ctx context.Context, in *CopyQueuePositionRequest, opts ...grpc.CallOption) (*CopyQueuePositionResponse, error)
 	// Creates the consumer group if it is missing.
 	CopyOffsets(ctx context.Context, in *CopyOffsetsRequest, opts ...grpc.CallOption) (*CopyOffsetsResponse, error)
-	// Adds the scheduled records that the partition lacks. Needs feature level 4.
+	// Adds the scheduled records that the partition lacks.
 	CopyScheduled(ctx context.Context, in *CopyScheduledRequest, opts ...grpc.CallOption) (*CopyScheduledResponse, error)
 	// Replaces the last numbers of a partition's producers. A promotion keeps those whose
-	// records the log has. Needs feature level 4.
+	// records the log has.
 	CopyNumbers(ctx context.Context, in *CopyNumbersRequest, opts ...grpc.CallOption) (*CopyNumbersResponse, error)
 	// Removes the last records of a read-only topic, which its next source lacks.
 	DiscardDiverged(ctx context.Context, in *DiscardDivergedRequest, opts ...grpc.CallOption) (*DiscardDivergedResponse, error)
@@ -191,10 +191,10 @@ func (c *mirrorServiceClient) ReportMirrors(ctx context.Context, in *ReportMirro
 // for forward compatibility.
 //
 // The calls of `holdfast mirror`, which copies topics from a source with their offsets.
-// Needs feature level 3. Any node takes any request, and each can be repeated. Reads need
+// Any node takes any request, and each can be repeated. Reads need
 // the permissions of a backup, and writes the permission to alter the cluster.
 //
-// From feature level 4 on, `holdfast backup restore` uses them too, with a source that
+// `holdfast backup restore` uses them too, with a source that
 // begins with "backup:". Until such a topic is promoted, its calls need only permissions
 // on the topic, its subjects and its groups.
 //
@@ -212,10 +212,10 @@ type MirrorServiceServer interface {
 	CopyQueuePosition(context.Context, *CopyQueuePositionRequest) (*CopyQueuePositionResponse, error)
 	// Creates the consumer group if it is missing.
 	CopyOffsets(context.Context, *CopyOffsetsRequest) (*CopyOffsetsResponse, error)
-	// Adds the scheduled records that the partition lacks. Needs feature level 4.
+	// Adds the scheduled records that the partition lacks.
 	CopyScheduled(context.Context, *CopyScheduledRequest) (*CopyScheduledResponse, error)
 	// Replaces the last numbers of a partition's producers. A promotion keeps those whose
-	// records the log has. Needs feature level 4.
+	// records the log has.
 	CopyNumbers(context.Context, *CopyNumbersRequest) (*CopyNumbersResponse, error)
 	// Removes the last records of a read-only topic, which its next source lacks.
 	DiscardDiverged(context.Context, *DiscardDivergedRequest) (*DiscardDivergedResponse, error)

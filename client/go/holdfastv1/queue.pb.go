@@ -121,7 +121,7 @@ type PollRequest struct {
 	CreateWith *QueueConfig `protobuf:"bytes,10,opt,name=create_with,json=createWith,proto3" json:"create_with,omitempty"`
 	// In a group with a keyed order: how many records of a partition may follow another
 	// one of their key in the response. More than 500 count as 500. On a stream, they take
-	// at most half of the credit. 0, or below feature level 3: one record of a key.
+	// at most half of the credit. 0: one record of a key.
 	//
 	// The records of one key in a response are a run. Process and accept them in order:
 	// an early accept fails with UNAVAILABLE. The next run comes when all are settled. If
@@ -464,13 +464,13 @@ type Settlement struct {
 	Reason string `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
 	// ACCEPT: succeeds also after the lease has expired, if the record is settled, or if it
 	// waits for its next delivery because of an expired lease. Not if the group had a seek or
-	// a redrive since the delivery. Has no effect in a transaction, or below feature level 3.
+	// a redrive since the delivery. Has no effect in a transaction.
 	// In a run, an early accept also succeeds, but the record can come again until the
 	// earlier ones are accepted.
 	EvenIfExpired bool `protobuf:"varint,5,opt,name=even_if_expired,json=evenIfExpired,proto3" json:"even_if_expired,omitempty"`
 	// Instead of the token: the record, whoever holds it. ACCEPT also takes effect after its
 	// lease, but not before its first delivery. What has no effect succeeds too. Not in a
-	// transaction. Needs feature level 4, or QueueConfig.stream_consumer. A record stays in a
+	// transaction. A record stays in a
 	// ReceiveRequest.window until its lease would have ended.
 	Offset *uint64 `protobuf:"varint,6,opt,name=offset,proto3,oneof" json:"offset,omitempty"`
 	// With `offset` and ACCEPT: also all earlier records of the partition that were delivered.
@@ -865,7 +865,7 @@ type ReceiveRequest_Window struct {
 	// Credit that renews itself: the client holds at most so many records and bytes. A
 	// record stops counting when its lease ends, or any node gets its settlement. Once
 	// per stream, and instead of `credit`. Records: at most 100,000, which 0 also means.
-	// Bytes: 0 is no limit. Needs feature level 2.
+	// Bytes: 0 is no limit.
 	Window *Credit `protobuf:"bytes,4,opt,name=window,proto3,oneof"`
 }
 

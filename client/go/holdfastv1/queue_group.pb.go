@@ -572,7 +572,7 @@ type QueueConfig struct {
 	//   double, with the escapes of C.
 	// - Values are compared as UTF-8. If a record has a header twice, the last one counts.
 	//
-	// From feature level 3 on, `sql:` begins a filter in the language of
+	// `sql:` begins a filter in the language of
 	// PollRequest.selector, such as `sql: price > 10`.
 	//
 	// Headers have no index: the leader reads each record once for each group with a

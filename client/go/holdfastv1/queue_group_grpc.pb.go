@@ -49,7 +49,7 @@ type QueueGroupServiceClient interface {
 	DescribeQueueGroup(ctx context.Context, in *DescribeQueueGroupRequest, opts ...grpc.CallOption) (*DescribeQueueGroupResponse, error)
 	// Deletes the group and its progress. Its dead-letter topic stays.
 	//
-	// From feature level 3 on, dead letters that were due still reach a dead_letter_target,
+	// Dead letters that were due still reach a dead_letter_target,
 	// also after a crash. The name is free at once.
 	DeleteQueueGroup(ctx context.Context, in *DeleteQueueGroupRequest, opts ...grpc.CallOption) (*DeleteQueueGroupResponse, error)
 	// Sets the position of the group. Records from there on become ready again, and
@@ -218,7 +218,7 @@ type QueueGroupServiceServer interface {
 	DescribeQueueGroup(context.Context, *DescribeQueueGroupRequest) (*DescribeQueueGroupResponse, error)
 	// Deletes the group and its progress. Its dead-letter topic stays.
 	//
-	// From feature level 3 on, dead letters that were due still reach a dead_letter_target,
+	// Dead letters that were due still reach a dead_letter_target,
 	// also after a crash. The name is free at once.
 	DeleteQueueGroup(context.Context, *DeleteQueueGroupRequest) (*DeleteQueueGroupResponse, error)
 	// Sets the position of the group. Records from there on become ready again, and

@@ -46,8 +46,6 @@ type RecordServiceClient interface {
 	// To give up on a request, go on with the next sequence. Its records may be stored, but
 	// not after later records of their keys. The outcome of a failed call is that of one
 	// attempt: the records are certainly not stored only if each attempt says so.
-	//
-	// Needs feature level 4.
 	Produce(ctx context.Context, in *ProduceRequest, opts ...grpc.CallOption) (*ProduceResponse, error)
 	// Reads a topic and follows it, also into new partitions. The records of a key come in
 	// order. The node reads only as fast as the client does.
@@ -142,8 +140,6 @@ type RecordServiceServer interface {
 	// To give up on a request, go on with the next sequence. Its records may be stored, but
 	// not after later records of their keys. The outcome of a failed call is that of one
 	// attempt: the records are certainly not stored only if each attempt says so.
-	//
-	// Needs feature level 4.
 	Produce(context.Context, *ProduceRequest) (*ProduceResponse, error)
 	// Reads a topic and follows it, also into new partitions. The records of a key come in
 	// order. The node reads only as fast as the client does.

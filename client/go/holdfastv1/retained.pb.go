@@ -346,7 +346,7 @@ type RestoreRetainedRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// At most 1,000. Only the record and the times count. Without a retain_time: now.
 	Messages []*RetainedMessage `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
-	// For a mirror: they replace retained messages, and count as copied. Needs feature level 4.
+	// For a mirror: they replace retained messages, and count as copied.
 	Replace       bool `protobuf:"varint,2,opt,name=replace,proto3" json:"replace,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

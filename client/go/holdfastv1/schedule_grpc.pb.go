@@ -40,7 +40,7 @@ const (
 //
 // A prepared record (half message) is a scheduled record that is never due. A producer
 // publishes it with `prepared_by`, commits its own database, and then commits the record
-// or rolls it back. The first decision wins. Prepared records need feature level 4.
+// or rolls it back. The first decision wins.
 type ScheduleServiceClient interface {
 	// By time, over all partitions of the request. Prepared records come last: by partition,
 	// and there the oldest first.
@@ -146,7 +146,7 @@ type ScheduleService_WatchPreparedClient = grpc.ServerStreamingClient[WatchPrepa
 //
 // A prepared record (half message) is a scheduled record that is never due. A producer
 // publishes it with `prepared_by`, commits its own database, and then commits the record
-// or rolls it back. The first decision wins. Prepared records need feature level 4.
+// or rolls it back. The first decision wins.
 type ScheduleServiceServer interface {
 	// By time, over all partitions of the request. Prepared records come last: by partition,
 	// and there the oldest first.

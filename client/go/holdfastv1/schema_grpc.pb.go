@@ -37,7 +37,6 @@ const (
 //
 // The schema registry. A subject here is a named list of versions, and each version has
 // a schema. Equal schemas share an id, which records carry. Any node takes any request.
-// Changes need feature level 4.
 //
 // The subjects T-key, T-value and pulsar:T take the permissions of the topic T. Others take
 // those of a topic with their name. Lists leave out what the caller may not see.
@@ -180,7 +179,6 @@ func (c *schemaServiceClient) DecodeValues(ctx context.Context, in *DecodeValues
 //
 // The schema registry. A subject here is a named list of versions, and each version has
 // a schema. Equal schemas share an id, which records carry. Any node takes any request.
-// Changes need feature level 4.
 //
 // The subjects T-key, T-value and pulsar:T take the permissions of the topic T. Others take
 // those of a topic with their name. Lists leave out what the caller may not see.

@@ -238,7 +238,7 @@ func (x *Permission) GetResource() string {
 
 type User struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// 1 to 100 characters of a-z A-Z 0-9 . _ - @. From feature level 2 on: up to 255, and also : | / + = # ' ~
+	// 1 to 255 characters of a-z A-Z 0-9 . _ - @ : | / + = # ' ~
 	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	// The role "administrator" may do everything. Other roles may do what is granted
 	// to "role:" and their name.
@@ -1362,8 +1362,8 @@ type ListPermissionsRequest struct {
 	PageSize uint32 `protobuf:"varint,5,opt,name=page_size,json=pageSize,proto3" json:"page_size,omitempty"`
 	// From the page before. Empty: the first page.
 	PageToken string `protobuf:"bytes,6,opt,name=page_token,json=pageToken,proto3" json:"page_token,omitempty"`
-	// Without a resource_type: also list the permissions on subjects and exchanges. They
-	// are left out by default, because older clients fail on a type that they do not know.
+	// Only nodes of version 0.4 read it. Without it and without a resource_type, they leave
+	// out the permissions on subjects and exchanges. Clients of that version always set it.
 	WithSubjects  bool `protobuf:"varint,7,opt,name=with_subjects,json=withSubjects,proto3" json:"with_subjects,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

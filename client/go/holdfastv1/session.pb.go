@@ -952,7 +952,7 @@ type RestoreSessionsRequest struct {
 	// topic of the same name are dropped. Empty: names decide.
 	FormerTopicIds []uint64 `protobuf:"varint,2,rep,packed,name=former_topic_ids,json=formerTopicIds,proto3" json:"former_topic_ids,omitempty"`
 	// For a mirror: also replaces sessions, unless they are connected or have had a later
-	// connection. Needs feature level 4.
+	// connection.
 	Replace       bool `protobuf:"varint,3,opt,name=replace,proto3" json:"replace,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

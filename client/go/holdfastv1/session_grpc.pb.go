@@ -31,7 +31,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // The sessions of MQTT's clients: who is connected, and what the cluster keeps for
-// clients that are away. Any node takes any call. Below feature level 2 there are none.
+// clients that are away. Any node takes any call.
 // A client id can contain any character, so HTTP takes it as a parameter or in the body.
 type SessionServiceClient interface {
 	// In the order of the client ids. Needs the permission to describe the cluster.
@@ -115,7 +115,7 @@ func (c *sessionServiceClient) RestoreSessions(ctx context.Context, in *RestoreS
 // for forward compatibility.
 //
 // The sessions of MQTT's clients: who is connected, and what the cluster keeps for
-// clients that are away. Any node takes any call. Below feature level 2 there are none.
+// clients that are away. Any node takes any call.
 // A client id can contain any character, so HTTP takes it as a parameter or in the body.
 type SessionServiceServer interface {
 	// In the order of the client ids. Needs the permission to describe the cluster.

@@ -35,8 +35,8 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // Keeps the state of a queue group, so that any group of its topic can return to it. A
-// snapshot has the records that the group had not settled, and all later ones. Needs
-// feature level 2. Any node takes any request.
+// snapshot has the records that the group had not settled, and all later ones.
+// Any node takes any request.
 type SnapshotServiceClient interface {
 	// Fails with SNAPSHOT_EXISTS if the name is in use. A snapshot exists only after all
 	// partitions have stored their part.
@@ -173,8 +173,8 @@ func (c *snapshotServiceClient) RestoreSnapshot(ctx context.Context, in *Restore
 // for forward compatibility.
 //
 // Keeps the state of a queue group, so that any group of its topic can return to it. A
-// snapshot has the records that the group had not settled, and all later ones. Needs
-// feature level 2. Any node takes any request.
+// snapshot has the records that the group had not settled, and all later ones.
+// Any node takes any request.
 type SnapshotServiceServer interface {
 	// Fails with SNAPSHOT_EXISTS if the name is in use. A snapshot exists only after all
 	// partitions have stored their part.

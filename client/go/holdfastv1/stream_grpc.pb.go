@@ -33,7 +33,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // Finds, counts and deletes single records of streams: topics with TopicConfig.stream.
-// Any node takes any request. All answers are linearizable. Needs feature level 3.
+// Any node takes any request. All answers are linearizable.
 type StreamServiceClient interface {
 	DescribeStream(ctx context.Context, in *DescribeStreamRequest, opts ...grpc.CallOption) (*DescribeStreamResponse, error)
 	// Reads the records of some subjects, and counts how many follow.
@@ -134,7 +134,7 @@ func (c *streamServiceClient) DescribeStreamConsumer(ctx context.Context, in *De
 // for forward compatibility.
 //
 // Finds, counts and deletes single records of streams: topics with TopicConfig.stream.
-// Any node takes any request. All answers are linearizable. Needs feature level 3.
+// Any node takes any request. All answers are linearizable.
 type StreamServiceServer interface {
 	DescribeStream(context.Context, *DescribeStreamRequest) (*DescribeStreamResponse, error)
 	// Reads the records of some subjects, and counts how many follow.

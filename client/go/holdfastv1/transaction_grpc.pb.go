@@ -33,7 +33,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // Makes records, offsets of consumer groups and settlements of queue groups take
-// effect together, or not at all. Any node takes any request. Needs feature level 2.
+// effect together, or not at all. Any node takes any request.
 //
 // Open a transactional id once. Set the returned `transaction` in requests to Publish,
 // CommitOffsets and Settle: the first of them begins the transaction. When all have
@@ -151,7 +151,7 @@ func (c *transactionServiceClient) DescribeTransaction(ctx context.Context, in *
 // for forward compatibility.
 //
 // Makes records, offsets of consumer groups and settlements of queue groups take
-// effect together, or not at all. Any node takes any request. Needs feature level 2.
+// effect together, or not at all. Any node takes any request.
 //
 // Open a transactional id once. Set the returned `transaction` in requests to Publish,
 // CommitOffsets and Settle: the first of them begins the transaction. When all have

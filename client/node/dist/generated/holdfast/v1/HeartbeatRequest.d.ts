@@ -48,7 +48,6 @@ export interface HeartbeatRequest {
     /**
      * The time that the member allows its application for the records in its hands. It may
      * keep a revoked partition for this long, if the group has the default rebalance_timeout.
-     * Below feature level 5, it counts only at the node that coordinates the group.
      */
     'processingTimeout'?: (_google_protobuf_Duration | null);
 }
@@ -98,7 +97,6 @@ export interface HeartbeatRequest__Output {
     /**
      * The time that the member allows its application for the records in its hands. It may
      * keep a revoked partition for this long, if the group has the default rebalance_timeout.
-     * Below feature level 5, it counts only at the node that coordinates the group.
      */
     'processingTimeout': (_google_protobuf_Duration__Output | null);
 }

@@ -16,8 +16,8 @@ export interface ItemError {
     'message'?: (string);
     'outcome'?: (_holdfast_v1_WriteOutcome);
     /**
-     * Wait at least for this time before you send the same request again. From version 0.3
-     * on, each temporary failure has it; 0 leaves the pause to you.
+     * Wait at least for this time before you send the same request again. Each
+     * temporary failure has it; 0 leaves the pause to you.
      */
     'retryAfter'?: (_google_protobuf_Duration | null);
     'metadata'?: ({
@@ -39,8 +39,8 @@ export interface ItemError__Output {
     'message': (string);
     'outcome': (_holdfast_v1_WriteOutcome__Output);
     /**
-     * Wait at least for this time before you send the same request again. From version 0.3
-     * on, each temporary failure has it; 0 leaves the pause to you.
+     * Wait at least for this time before you send the same request again. Each
+     * temporary failure has it; 0 leaves the pause to you.
      */
     'retryAfter': (_google_protobuf_Duration__Output | null);
     'metadata': ({

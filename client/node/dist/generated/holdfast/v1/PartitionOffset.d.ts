@@ -19,7 +19,7 @@ export interface PartitionOffset {
     'skipped'?: (number | string | Long)[];
     /**
      * With count_records: how many records the partition has before the offset. In a large
-     * compacted log, it can be an upper bound. Older nodes send none.
+     * compacted log, it can be an upper bound.
      */
     'recordsBefore'?: (number | string | Long);
     /**
@@ -48,7 +48,7 @@ export interface PartitionOffset__Output {
     'skipped': (number)[];
     /**
      * With count_records: how many records the partition has before the offset. In a large
-     * compacted log, it can be an upper bound. Older nodes send none.
+     * compacted log, it can be an upper bound.
      */
     'recordsBefore'?: (number);
     /**

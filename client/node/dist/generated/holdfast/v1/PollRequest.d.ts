@@ -48,7 +48,7 @@ export interface PollRequest {
     /**
      * In a group with a keyed order: how many records of a partition may follow another
      * one of their key in the response. More than 500 count as 500. On a stream, they take
-     * at most half of the credit. 0, or below feature level 3: one record of a key.
+     * at most half of the credit. 0: one record of a key.
      *
      * The records of one key in a response are a run. Process and accept them in order:
      * an early accept fails with UNAVAILABLE. The next run comes when all are settled. If
@@ -115,7 +115,7 @@ export interface PollRequest__Output {
     /**
      * In a group with a keyed order: how many records of a partition may follow another
      * one of their key in the response. More than 500 count as 500. On a stream, they take
-     * at most half of the credit. 0, or below feature level 3: one record of a key.
+     * at most half of the credit. 0: one record of a key.
      *
      * The records of one key in a response are a run. Process and accept them in order:
      * an early accept fails with UNAVAILABLE. The next run comes when all are settled. If

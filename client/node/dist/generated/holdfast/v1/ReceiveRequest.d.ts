@@ -22,7 +22,7 @@ export interface ReceiveRequest {
      * Credit that renews itself: the client holds at most so many records and bytes. A
      * record stops counting when its lease ends, or any node gets its settlement. Once
      * per stream, and instead of `credit`. Records: at most 100,000, which 0 also means.
-     * Bytes: 0 is no limit. Needs feature level 2.
+     * Bytes: 0 is no limit.
      */
     'window'?: (_holdfast_v1_Credit | null);
     /**
@@ -51,7 +51,7 @@ export interface ReceiveRequest__Output {
      * Credit that renews itself: the client holds at most so many records and bytes. A
      * record stops counting when its lease ends, or any node gets its settlement. Once
      * per stream, and instead of `credit`. Records: at most 100,000, which 0 also means.
-     * Bytes: 0 is no limit. Needs feature level 2.
+     * Bytes: 0 is no limit.
      */
     'window'?: (_holdfast_v1_Credit__Output | null);
     /**

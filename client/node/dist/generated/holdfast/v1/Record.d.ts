@@ -62,8 +62,7 @@ export interface Record {
      * duplicate while the first is undecided, and for up to 2 minutes after its commit.
      *
      * Until the commit, stored as header holdfast-prepared-by. A record with that header and
-     * without this field is refused. A node of a version before feature level 4 ignores the
-     * field, so open WatchPrepared first: it fails below that level.
+     * without this field is refused.
      */
     'preparedBy'?: (string);
     '_key'?: "key";
@@ -132,8 +131,7 @@ export interface Record__Output {
      * duplicate while the first is undecided, and for up to 2 minutes after its commit.
      *
      * Until the commit, stored as header holdfast-prepared-by. A record with that header and
-     * without this field is refused. A node of a version before feature level 4 ignores the
-     * field, so open WatchPrepared first: it fails below that level.
+     * without this field is refused.
      */
     'preparedBy'?: (string);
 }

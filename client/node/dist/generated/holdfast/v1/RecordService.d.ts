@@ -77,8 +77,6 @@ export interface RecordServiceClient extends grpc.Client {
      * To give up on a request, go on with the next sequence. Its records may be stored, but
      * not after later records of their keys. The outcome of a failed call is that of one
      * attempt: the records are certainly not stored only if each attempt says so.
-     *
-     * Needs feature level 4.
      */
     Produce(argument: _holdfast_v1_ProduceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_holdfast_v1_ProduceResponse__Output>): grpc.ClientUnaryCall;
     Produce(argument: _holdfast_v1_ProduceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_holdfast_v1_ProduceResponse__Output>): grpc.ClientUnaryCall;
@@ -96,8 +94,6 @@ export interface RecordServiceClient extends grpc.Client {
      * To give up on a request, go on with the next sequence. Its records may be stored, but
      * not after later records of their keys. The outcome of a failed call is that of one
      * attempt: the records are certainly not stored only if each attempt says so.
-     *
-     * Needs feature level 4.
      */
     produce(argument: _holdfast_v1_ProduceRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_holdfast_v1_ProduceResponse__Output>): grpc.ClientUnaryCall;
     produce(argument: _holdfast_v1_ProduceRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_holdfast_v1_ProduceResponse__Output>): grpc.ClientUnaryCall;
@@ -148,8 +144,6 @@ export interface RecordServiceHandlers extends grpc.UntypedServiceImplementation
      * To give up on a request, go on with the next sequence. Its records may be stored, but
      * not after later records of their keys. The outcome of a failed call is that of one
      * attempt: the records are certainly not stored only if each attempt says so.
-     *
-     * Needs feature level 4.
      */
     Produce: grpc.handleUnaryCall<_holdfast_v1_ProduceRequest__Output, _holdfast_v1_ProduceResponse>;
 }

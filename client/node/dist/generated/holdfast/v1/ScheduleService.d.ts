@@ -21,7 +21,7 @@ import type { WatchPreparedResponse as _holdfast_v1_WatchPreparedResponse, Watch
  *
  * A prepared record (half message) is a scheduled record that is never due. A producer
  * publishes it with `prepared_by`, commits its own database, and then commits the record
- * or rolls it back. The first decision wins. Prepared records need feature level 4.
+ * or rolls it back. The first decision wins.
  */
 export interface ScheduleServiceClient extends grpc.Client {
     /**
@@ -124,7 +124,7 @@ export interface ScheduleServiceClient extends grpc.Client {
  *
  * A prepared record (half message) is a scheduled record that is never due. A producer
  * publishes it with `prepared_by`, commits its own database, and then commits the record
- * or rolls it back. The first decision wins. Prepared records need feature level 4.
+ * or rolls it back. The first decision wins.
  */
 export interface ScheduleServiceHandlers extends grpc.UntypedServiceImplementation {
     /**

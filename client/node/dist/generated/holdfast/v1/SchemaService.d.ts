@@ -23,7 +23,6 @@ import type { UpdateSchemaSettingsResponse as _holdfast_v1_UpdateSchemaSettingsR
 /**
  * The schema registry. A subject here is a named list of versions, and each version has
  * a schema. Equal schemas share an id, which records carry. Any node takes any request.
- * Changes need feature level 4.
  *
  * The subjects T-key, T-value and pulsar:T take the permissions of the topic T. Others take
  * those of a topic with their name. Lists leave out what the caller may not see.
@@ -177,7 +176,6 @@ export interface SchemaServiceClient extends grpc.Client {
 /**
  * The schema registry. A subject here is a named list of versions, and each version has
  * a schema. Equal schemas share an id, which records carry. Any node takes any request.
- * Changes need feature level 4.
  *
  * The subjects T-key, T-value and pulsar:T take the permissions of the topic T. Others take
  * those of a topic with their name. Lists leave out what the caller may not see.

@@ -27,8 +27,8 @@ export interface Sequence {
      * If the partition does not know the producer, it continues it at first_sequence,
      * instead of refusing the batch with UNKNOWN_PRODUCER. Earlier sequences are then
      * refused with SEQUENCE_GAP. Set it only if all earlier batches have their result.
-     * A batch that the partition has stored and forgotten is stored again. Has no
-     * effect below feature level 2. It also passes a SEQUENCE_GAP with the detail
+     * A batch that the partition has stored and forgotten is stored again.
+     * It also passes a SEQUENCE_GAP with the detail
      * may_resume, which a recovery of the partition has caused.
      */
     'mayResume'?: (boolean);
@@ -70,8 +70,8 @@ export interface Sequence__Output {
      * If the partition does not know the producer, it continues it at first_sequence,
      * instead of refusing the batch with UNKNOWN_PRODUCER. Earlier sequences are then
      * refused with SEQUENCE_GAP. Set it only if all earlier batches have their result.
-     * A batch that the partition has stored and forgotten is stored again. Has no
-     * effect below feature level 2. It also passes a SEQUENCE_GAP with the detail
+     * A batch that the partition has stored and forgotten is stored again.
+     * It also passes a SEQUENCE_GAP with the detail
      * may_resume, which a recovery of the partition has caused.
      */
     'mayResume': (boolean);

@@ -21,7 +21,7 @@ export interface Settlement {
     /**
      * ACCEPT: succeeds also after the lease has expired, if the record is settled, or if it
      * waits for its next delivery because of an expired lease. Not if the group had a seek or
-     * a redrive since the delivery. Has no effect in a transaction, or below feature level 3.
+     * a redrive since the delivery. Has no effect in a transaction.
      * In a run, an early accept also succeeds, but the record can come again until the
      * earlier ones are accepted.
      */
@@ -29,7 +29,7 @@ export interface Settlement {
     /**
      * Instead of the token: the record, whoever holds it. ACCEPT also takes effect after its
      * lease, but not before its first delivery. What has no effect succeeds too. Not in a
-     * transaction. Needs feature level 4, or QueueConfig.stream_consumer. A record stays in a
+     * transaction. A record stays in a
      * ReceiveRequest.window until its lease would have ended.
      */
     'offset'?: (number | string | Long);
@@ -63,7 +63,7 @@ export interface Settlement__Output {
     /**
      * ACCEPT: succeeds also after the lease has expired, if the record is settled, or if it
      * waits for its next delivery because of an expired lease. Not if the group had a seek or
-     * a redrive since the delivery. Has no effect in a transaction, or below feature level 3.
+     * a redrive since the delivery. Has no effect in a transaction.
      * In a run, an early accept also succeeds, but the record can come again until the
      * earlier ones are accepted.
      */
@@ -71,7 +71,7 @@ export interface Settlement__Output {
     /**
      * Instead of the token: the record, whoever holds it. ACCEPT also takes effect after its
      * lease, but not before its first delivery. What has no effect succeeds too. Not in a
-     * transaction. Needs feature level 4, or QueueConfig.stream_consumer. A record stays in a
+     * transaction. A record stays in a
      * ReceiveRequest.window until its lease would have ended.
      */
     'offset'?: (number);

@@ -16,7 +16,7 @@ import type { OpenTransactionalIdRequest as _holdfast_v1_OpenTransactionalIdRequ
 import type { OpenTransactionalIdResponse as _holdfast_v1_OpenTransactionalIdResponse, OpenTransactionalIdResponse__Output as _holdfast_v1_OpenTransactionalIdResponse__Output } from '../../holdfast/v1/OpenTransactionalIdResponse';
 /**
  * Makes records, offsets of consumer groups and settlements of queue groups take
- * effect together, or not at all. Any node takes any request. Needs feature level 2.
+ * effect together, or not at all. Any node takes any request.
  *
  * Open a transactional id once. Set the returned `transaction` in requests to Publish,
  * CommitOffsets and Settle: the first of them begins the transaction. When all have
@@ -140,7 +140,7 @@ export interface TransactionServiceClient extends grpc.Client {
 }
 /**
  * Makes records, offsets of consumer groups and settlements of queue groups take
- * effect together, or not at all. Any node takes any request. Needs feature level 2.
+ * effect together, or not at all. Any node takes any request.
  *
  * Open a transactional id once. Set the returned `transaction` in requests to Publish,
  * CommitOffsets and Settle: the first of them begins the transaction. When all have
