@@ -62,7 +62,7 @@ def with_holdfast() -> None:
 
 
 def with_kafka() -> None:
-    from kafka import KafkaConsumer, KafkaProducer  # type: ignore[import-not-found]
+    from kafka import KafkaConsumer, KafkaProducer  # type: ignore[import-untyped]
 
     servers = ADDRESSES.split(",")
     if LOAD == "consume":

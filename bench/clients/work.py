@@ -38,20 +38,21 @@ def with_holdfast(meter: Meter) -> None:
 
 
 def with_pika(meter: Meter) -> None:
-    import pika  # type: ignore[import-not-found]
+    import pika
 
     def handle(channel: Any, delivery: Any, properties: object, body: bytes) -> None:
         channel.basic_ack(delivery.delivery_tag)
         if meter.is_last():
             channel.stop_consuming()
 
-    nodes = [pika.ConnectionParameters(*address.rsplit(":", 1)) for address in ADDRESSES.split(",")]
+    addresses = [address.rsplit(":", 1) for address in ADDRESSES.split(",")]
+    nodes = [pika.ConnectionParameters(host, int(port)) for host, port in addresses]
     with pika.BlockingConnection(nodes) as connection:
         channel = connection.channel()
 
         def declare() -> int:
             declared = channel.queue_declare(QUEUE, durable=True, arguments={"x-queue-type": "quorum"})
-            return int(declared.method.message_count)
+            return declared.method.message_count or 0
 
         declare()
         if LOAD == "fill":

@@ -47,7 +47,7 @@ class Link:
         self._redirect_from = -math.inf
         self._channels: dict[int, AnyChannel] = {}
         self._answered: weakref.WeakKeyDictionary[AnyChannel, float] = weakref.WeakKeyDictionary()
-        weakref.finalize(self, _close_all, self._channels).atexit = False  # type: ignore[misc]
+        weakref.finalize(self, _close_all, self._channels).atexit = False
 
     @property
     def is_inherited(self) -> bool:

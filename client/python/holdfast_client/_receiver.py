@@ -158,7 +158,7 @@ def closing_when_dropped[R: Receiver[Any]](receiver: R) -> R:
     """The threads keep a receiver alive. So the application gets a second object with the same attributes."""
     handle = object.__new__(type(receiver))
     handle.__dict__ = receiver.__dict__
-    weakref.finalize(handle, _on_dropped, receiver).atexit = False  # type: ignore[misc]
+    weakref.finalize(handle, _on_dropped, receiver).atexit = False
     return handle
 
 
