@@ -1,8 +1,7 @@
 package io.holdfast.chaos;
 
-import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.cli.local.JvmOptions;
-import java.util.stream.Stream;
+import io.holdfast.cli.local.LocalCluster;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -17,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,9 +96,7 @@ public final class NodeArchive {
         List<String> known = options;
         if (known == null) {
             Path archive = SHARED.isEmpty() ? ofThisProcess() : shared(Path.of(SHARED));
-            known = Files.exists(archive)
-                    ? List.copyOf(JvmOptions.forArchive(archive.toString()))
-                    : List.of();
+            known = Files.exists(archive) ? List.copyOf(JvmOptions.forArchive(archive.toString())) : List.of();
             options = known;
         }
         return known;

@@ -36,7 +36,8 @@ class DocumentedCommandsTest {
         List<DocumentedCommand> examples = Manual.CURRENT.commands();
 
         assertThat(examples).hasSizeGreaterThan(50);
-        assertThat(examples.stream().flatMap(example -> example.problem().stream())).isEmpty();
+        assertThat(examples.stream().flatMap(example -> example.problem().stream()))
+                .isEmpty();
     }
 
     /** Sentences name commands without their arguments. */

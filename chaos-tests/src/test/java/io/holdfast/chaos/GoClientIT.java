@@ -2,11 +2,8 @@ package io.holdfast.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,7 +43,8 @@ class GoClientIT extends PackageTests {
                 .containsExactlyElementsOf(Stream.of("log", "queue", "subscriber")
                         .flatMap(reader -> IntStream.rangeClosed(1, 5).mapToObj(number -> reader + ": " + number))
                         .toList());
-        assertThat(shell.run("./guide").lines()).containsExactlyElementsOf(Manual.CURRENT.find("// prints (.*)", GoGuide.PAGES));
+        assertThat(shell.run("./guide").lines())
+                .containsExactlyElementsOf(Manual.CURRENT.find("// prints (.*)", GoGuide.PAGES));
     }
 
     @Test

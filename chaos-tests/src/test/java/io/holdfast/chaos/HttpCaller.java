@@ -1,6 +1,5 @@
 package io.holdfast.chaos;
 
-import tools.jackson.core.JacksonException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.util.AdvancedTlsX509KeyManager;
@@ -26,6 +25,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
@@ -106,7 +106,8 @@ final class HttpCaller {
         JsonNode json() {
             try {
                 return JSON.readTree(response.body());
-            } catch (JacksonException e) { throw new IllegalStateException(response.body(), e);
+            } catch (JacksonException e) {
+                throw new IllegalStateException(response.body(), e);
             }
         }
 

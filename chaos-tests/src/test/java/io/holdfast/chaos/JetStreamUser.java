@@ -39,7 +39,8 @@ record JetStreamUser(Connection connection, String stream) {
             return JSON.readTree(connection
                     .request("$JS.API." + call.replace("@", stream), fields.isEmpty() ? null : body, PATIENCE)
                     .getData());
-        } catch (InterruptedException e) { throw new IllegalStateException(e);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
         }
     }
 

@@ -57,7 +57,8 @@ class KafkaSuitesIT {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-Dholdfast.jars=" + NodeArchive.jars(),
-                "-Dholdfast.cluster-jvm=" + String.join("\n", Iterables.concat(JvmOptions.ACCESS, NodeArchive.options())),
+                "-Dholdfast.cluster-jvm="
+                        + String.join("\n", Iterables.concat(JvmOptions.ACCESS, NodeArchive.options())),
                 "-Dholdfast.logs=" + logs,
                 "-cp", // our classes take the place of Kafka's, so they come first
                 BUILT.resolve("classes") + File.pathSeparator + BUILT.resolve("lib") + File.separator + "*",

@@ -663,7 +663,8 @@ class MirrorIT {
         ConsumerGroupConfig config = ConsumerGroupConfig.builder().build();
         first.client().topics().create("regrouped", 2, 1);
         List<SeekTarget> both = List.of(
-                new SeekTarget("regrouped", 0, Position.offset(0), ""), new SeekTarget("regrouped", 1, Position.offset(0), ""));
+                new SeekTarget("regrouped", 0, Position.offset(0), ""),
+                new SeekTarget("regrouped", 1, Position.offset(0), ""));
         for (String group : List.of("re-gone", "re-again")) {
             from.create(group, config);
             from.seek(group, both);

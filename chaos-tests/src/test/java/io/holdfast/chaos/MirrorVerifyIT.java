@@ -148,7 +148,9 @@ class MirrorVerifyIT {
         CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
             for (int i = 0; !isDone.get(); i++) {
                 source.send("busy", "key" + i);
-                source.client().consumerGroups().seek("busy", List.of(new SeekTarget("busy", 0, Position.latest(), "")));
+                source.client()
+                        .consumerGroups()
+                        .seek("busy", List.of(new SeekTarget("busy", 0, Position.latest(), "")));
             }
         });
         try (var mirror = target.mirror(source, "busy")) {

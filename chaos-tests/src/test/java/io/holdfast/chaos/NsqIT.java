@@ -16,7 +16,6 @@ import io.holdfast.client.SettledRetention;
 import io.holdfast.client.TopicConfig;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -270,7 +269,8 @@ class NsqIT {
     }
 
     private static JsonNode stats(int node, String query) {
-        return new ObjectMapper().readTree(http(node, "/stats?format=json&" + query, null).substring("200 ".length()));
+        return new ObjectMapper()
+                .readTree(http(node, "/stats?format=json&" + query, null).substring("200 ".length()));
     }
 
     @Test

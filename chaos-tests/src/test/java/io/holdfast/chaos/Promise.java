@@ -20,9 +20,11 @@ record Promise(String name, String fact) {
     static final String REQUIRED = "is required";
 
     private static final Pattern HEADING = Pattern.compile("#+ (holdfast .*|Connection options)");
-    private static final Pattern ARGUMENT = Pattern.compile("\\| `(?:(-[\\w-]+(?:, -[\\w-]+)*)( )?)?.*?`( \\(required\\))? \\|.*");
+    private static final Pattern ARGUMENT =
+            Pattern.compile("\\| `(?:(-[\\w-]+(?:, -[\\w-]+)*)( )?)?.*?`( \\(required\\))? \\|.*");
     private static final Pattern SETTING = Pattern.compile("\\| `([^`]+)`<br>`(\\w+)` \\| (.*?) ?\\| .*");
-    private static final Pattern ROUTE = Pattern.compile("\\brpc (\\w+)\\(|\\b(get|put|post|patch|delete): \"(/[^\"]*)\"");
+    private static final Pattern ROUTE =
+            Pattern.compile("\\brpc (\\w+)\\(|\\b(get|put|post|patch|delete): \"(/[^\"]*)\"");
 
     /** The name without its flag. */
     String command() {

@@ -1,16 +1,15 @@
 package io.holdfast.chaos;
 
-import tools.jackson.core.JacksonException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -90,7 +89,8 @@ public final class RegistryCaller {
     private static JsonNode parse(String json) {
         try {
             return JSON.readTree(json);
-        } catch (JacksonException e) { throw new IllegalStateException(json, e);
+        } catch (JacksonException e) {
+            throw new IllegalStateException(json, e);
         }
     }
 }

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link ReleasedProgramsIT} has the programs in other languages.
  */
 class ReleasedManualTest {
-    private static final String ADVICE = "released, and removed or changed: keep it, or name it in backticks in changes.md";
+    private static final String ADVICE =
+            "released, and removed or changed: keep it, or name it in backticks in changes.md";
 
     @TempDir
     static Path folder;

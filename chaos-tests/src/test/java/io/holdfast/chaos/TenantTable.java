@@ -1,6 +1,5 @@
 package io.holdfast.chaos;
 
-import tools.jackson.core.JacksonException;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
 import static io.holdfast.chaos.TwoTenants.BANK;
@@ -9,7 +8,6 @@ import static io.holdfast.chaos.TwoTenants.SHOP;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +25,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -102,7 +101,8 @@ final class TenantTable {
     static JsonNode json(String text) {
         try {
             return JSON.readTree(text);
-        } catch (JacksonException e) { throw new IllegalStateException(text, e);
+        } catch (JacksonException e) {
+            throw new IllegalStateException(text, e);
         }
     }
 

@@ -41,8 +41,7 @@ public record BackupCut(
             Schedule schedule,
             byte[] relayState,
             byte[] numbers,
-            long localStart) {
-    }
+            long localStart) {}
 
     /** The scheduled records of a partition: those with a number below {@code end}, without the uncommitted ones. */
     public record Schedule(long records, long end, Set<Long> uncommitted) {
@@ -75,8 +74,7 @@ public record BackupCut(
      * @param interest ids of the topics that it reads even without an offset
      * @param isCopy whether it has offsets that a mirror has set, and neither other offsets nor members
      */
-    public record Offsets(ConsumerGroup group, List<Offset> committed, List<Long> interest, boolean isCopy) {
-    }
+    public record Offsets(ConsumerGroup group, List<Offset> committed, List<Long> interest, boolean isCopy) {}
 
     /** A committed offset. */
     public record Offset(long topicId, int partition, long offset, String metadata) {}

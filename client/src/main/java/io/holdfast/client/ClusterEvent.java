@@ -8,5 +8,4 @@ import java.time.Instant;
  * @param number rises with time; several events can have the same number
  * @param displayText the text with the names that clients gave, where it has encoded names of topics and groups
  */
-public record ClusterEvent(long number, Instant time, String text, String displayText) {
-}
+public record ClusterEvent(long number, Instant time, String text, String displayText) {}

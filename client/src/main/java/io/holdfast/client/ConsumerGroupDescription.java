@@ -29,8 +29,7 @@ public record ConsumerGroupDescription(ConsumerGroup group, List<Member> members
             boolean away,
             Map<String, String> filters,
             String address,
-            boolean broadcast) {
-    }
+            boolean broadcast) {}
 
     /**
      * One partition.
@@ -64,6 +63,5 @@ public record ConsumerGroupDescription(ConsumerGroup group, List<Member> members
             double producedPerSecond,
             @Nullable Duration drain,
             @Nullable HoldfastException error,
-            String metadata) {
-    }
+            String metadata) {}
 }

@@ -31,6 +31,5 @@ public record GroupBacklogs(List<Backlog> groups, List<Integer> missingNodes) {
             long deadLetters,
             @Nullable Double finishedPerSecond,
             String displayName,
-            Duration stalledFor) {
-    }
+            Duration stalledFor) {}
 }

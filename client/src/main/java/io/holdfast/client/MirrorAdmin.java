@@ -222,8 +222,7 @@ public final class MirrorAdmin {
      * @param start the target deletes or skips the offsets before it
      * @param localStart see {@link MirroredTopic.Partition}
      */
-    public record Part(long from, List<RestoredBatch> batches, long next, long start, long localStart) {
-    }
+    public record Part(long from, List<RestoredBatch> batches, long next, long start, long localStart) {}
 
     /** Has no effect if the partition ends at another offset than the part begins. Returns its end in either case. */
     public long copyBatches(MirroredTopic target, int partition, Part part) {

@@ -17,5 +17,4 @@ public record QueueGroup(
         QueueGroupConfig config,
         Instant created,
         long version,
-        String displayName) {
-}
+        String displayName) {}

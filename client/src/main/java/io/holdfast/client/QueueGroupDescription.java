@@ -44,8 +44,7 @@ public record QueueGroupDescription(QueueGroup group, List<Partition> partitions
             List<Member> members,
             byte[] deadLetterState,
             @Nullable HoldfastException error,
-            boolean readyIsUpperBound) {
-    }
+            boolean readyIsUpperBound) {}
 
     /** A member that holds leases of a partition. */
     public record Member(String name, long leases) {}

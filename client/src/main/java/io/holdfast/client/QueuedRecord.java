@@ -29,5 +29,4 @@ public record QueuedRecord(
         @Nullable Instant lastFailureTime,
         @Nullable ReceivedRecord record,
         @Nullable Duration heldFor,
-        @Nullable ConnectedConsumer holder) {
-}
+        @Nullable ConnectedConsumer holder) {}

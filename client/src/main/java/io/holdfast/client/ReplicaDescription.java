@@ -31,5 +31,4 @@ public record ReplicaDescription(
         String oldestTransaction,
         String heldBy,
         long heldFromOffset,
-        @Nullable ReplicaTier tier) {
-}
+        @Nullable ReplicaTier tier) {}

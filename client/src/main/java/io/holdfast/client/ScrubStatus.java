@@ -28,6 +28,5 @@ public record ScrubStatus(
      * @param partition its topic id is 0 if the data belongs to the whole node
      * @param repaired whether the damage was in a file of the journal, and the node has replaced that file
      */
-    public record Damage(TopicPartition partition, String reason, boolean repaired) {
-    }
+    public record Damage(TopicPartition partition, String reason, boolean repaired) {}
 }

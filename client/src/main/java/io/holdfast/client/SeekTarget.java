@@ -8,5 +8,4 @@ import org.jspecify.annotations.Nullable;
  * @param partition null for all partitions of the topic
  * @param metadata text to store with the offset, as Kafka's clients do; at most 4,096 characters
  */
-public record SeekTarget(String topic, @Nullable Integer partition, Position to, String metadata) {
-}
+public record SeekTarget(String topic, @Nullable Integer partition, Position to, String metadata) {}

@@ -1,17 +1,15 @@
 package io.holdfast.chaos.gateway;
 
-import tools.jackson.core.JacksonException;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
@@ -41,7 +39,8 @@ public final class AuditLines extends AppenderBase<ILoggingEvent> implements Aut
             JsonNode line;
             try {
                 line = JSON.readTree(text);
-            } catch (JacksonException e) { throw new IllegalStateException(text, e);
+            } catch (JacksonException e) {
+                throw new IllegalStateException(text, e);
             }
             if (line.get("principal").asString().equals("USER:" + user)
                     && !line.get("from").asString().isEmpty()) {

@@ -335,7 +335,8 @@ class GatewaysIT {
                                         List.of(new RestoredBatch(
                                                 end.get() + 1, System.currentTimeMillis(), batch.build())),
                                         0,
-                                        0, 0)));
+                                        0,
+                                        0)));
                 return hasArrived.get();
             });
         } finally {

@@ -1,6 +1,5 @@
 package io.holdfast.chaos.gateway;
 
-import tools.jackson.core.JacksonException;
 import io.holdfast.chaos.HttpsClients;
 import io.holdfast.chaos.RunningCluster;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
@@ -56,7 +56,8 @@ final class HttpGateway implements SubjectGateway {
     private static JsonNode parse(String json) {
         try {
             return JSON.readTree(json);
-        } catch (JacksonException e) { throw new IllegalStateException(json, e);
+        } catch (JacksonException e) {
+            throw new IllegalStateException(json, e);
         }
     }
 

@@ -27,7 +27,8 @@ public final class ReleasedFiles {
     }
 
     private static Process start(Path folder, String line) throws IOException {
-        return new ProcessBuilder("sh", "-c", line, "sh", folder.toAbsolutePath().toString())
+        return new ProcessBuilder(
+                        "sh", "-c", line, "sh", folder.toAbsolutePath().toString())
                 .directory(Path.of("..").toFile())
                 .redirectErrorStream(true)
                 .start();

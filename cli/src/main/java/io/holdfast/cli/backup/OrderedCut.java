@@ -153,7 +153,16 @@ final class OrderedCut implements CutSource {
             }
             long start = p < starts.size() ? starts.get(p) : 0;
             partitions.add(new BackupCut.Partition(
-                    start, Math.max(start, ends.get(p)), 0, keys, List.of(), List.of(), BackupCut.Schedule.EMPTY, new byte[0], new byte[0], 0));
+                    start,
+                    Math.max(start, ends.get(p)),
+                    0,
+                    keys,
+                    List.of(),
+                    List.of(),
+                    BackupCut.Schedule.EMPTY,
+                    new byte[0],
+                    new byte[0],
+                    0));
         }
         skipped.put(topic.id(), copier.checkSkippedOffsets(topic));
         return new BackupCut.Log(topic, partitions, false, Map.of());

@@ -159,7 +159,8 @@ record SavedState(
                         interest.get(group.name()).stream()
                                 .flatMap(one -> Stream.ofNullable(unrenamed(one.topic())))
                                 .map(topic -> topic.part().topicId())
-                                .toList(), false))
+                                .toList(),
+                        false))
                 .toList();
     }
 

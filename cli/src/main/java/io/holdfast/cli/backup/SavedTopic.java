@@ -116,7 +116,8 @@ record SavedTopic(TopicPart part, RestoreChoice choice, TopicConfig config) {
                 "",
                 0,
                 unrelayed.relayState(),
-                unrelayed.ranges().isEmpty() ? range.end() : unrelayed.ranges().get(0), 0);
+                unrelayed.ranges().isEmpty() ? range.end() : unrelayed.ranges().get(0),
+                0);
     }
 
     /** The nearest offset that a group can have in a partition. */

@@ -68,7 +68,16 @@ final class SurvivorCut implements CutSource {
                 lacks.add(names.get(p) + " from offset " + end + " on: a transaction is open there");
             }
             partitions.add(new BackupCut.Partition(
-                    whole.start(), end, 0, whole.keys(), List.of(), List.of(), whole.schedule(), new byte[0], new byte[0], 0));
+                    whole.start(),
+                    end,
+                    0,
+                    whole.keys(),
+                    List.of(),
+                    List.of(),
+                    whole.schedule(),
+                    new byte[0],
+                    new byte[0],
+                    0));
         }
         return new BackupCut.Log(log.topic(), partitions, false, Map.of());
     }

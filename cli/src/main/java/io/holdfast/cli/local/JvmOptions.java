@@ -32,7 +32,8 @@ public final class JvmOptions {
         }
         String archive = System.getProperty("holdfast.class-archive", ""); // set by the launcher
         if (!archive.isEmpty()
-                && more.stream().noneMatch(option -> option.matches("-XX:(SharedArchiveFile|ArchiveClassesAtExit)=.*"))) {
+                && more.stream()
+                        .noneMatch(option -> option.matches("-XX:(SharedArchiveFile|ArchiveClassesAtExit)=.*"))) {
             options.addAll(forArchive(archive));
         }
         options.addAll(more);

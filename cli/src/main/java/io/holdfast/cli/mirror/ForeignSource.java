@@ -127,7 +127,8 @@ final class ForeignSource implements MirrorSource {
                             .map(one -> new BackupCut.Offset(
                                     id(one.place().topic()), one.place().partition(), one.offset(), one.metadata()))
                             .toList(),
-                    List.of(), false));
+                    List.of(),
+                    false));
         }
         return all;
     }

@@ -101,7 +101,10 @@ final class PartitionCopy {
             if (source.start() > end) {
                 end = client.mirrors()
                         .copyBatches(
-                                to, number, new MirrorAdmin.Part(end, List.of(), end, source.start(), 0), source.kept());
+                                to,
+                                number,
+                                new MirrorAdmin.Part(end, List.of(), end, source.start(), 0),
+                                source.kept());
             }
             long last = target.recordsEnd() - 1;
             SourceCheck check = new SourceCheck(

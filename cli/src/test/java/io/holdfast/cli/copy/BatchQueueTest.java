@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 public class BatchQueueTest {
     public static RestoredBatch batch(long appendMs, List<Long> offsets) {
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
-        offsets.forEach(offset -> batch.add((int) (offset - offsets.get(0)), new LogRecord(offset, null, null, List.of())));
+        offsets.forEach(
+                offset -> batch.add((int) (offset - offsets.get(0)), new LogRecord(offset, null, null, List.of())));
         return new RestoredBatch(offsets.get(0), appendMs, batch.build());
     }
 

@@ -34,7 +34,20 @@ class ClientExaminationTest {
 
     private static ConsumerGroupDescription.Partition partition(int number, String member, double rate) {
         return new ConsumerGroupDescription.Partition(
-                TopicPartition.of("t", number), member, 1, "", 0L, 0, 9, 9, Duration.ofHours(1), rate, 0, null, null, "");
+                TopicPartition.of("t", number),
+                member,
+                1,
+                "",
+                0L,
+                0,
+                9,
+                9,
+                Duration.ofHours(1),
+                rate,
+                0,
+                null,
+                null,
+                "");
     }
 
     private static String report(Duration stalledFor, ConsumerGroupDescription.Partition... partitions) {

@@ -88,7 +88,10 @@ class HealthExaminationTest {
                                 metadata,
                                 Map.of(new TopicPartition("orders", 0, 7), partition),
                                 Map.of(),
-                                List.of(draining), List.of(), Map.of(), List.of()),
+                                List.of(draining),
+                                List.of(),
+                                Map.of(),
+                                List.of()),
                         metadata)
                 .run(NOW);
         return findings.all().toString();

@@ -65,14 +65,16 @@ class LauncherTest {
     void shouldRefuseAnOlderJava(String major) throws Exception {
         Process launcher = start("server", Map.of("MAJOR", major), home);
 
-        assertThat(launcher.errorReader().readAllAsString()).contains("Java 25 or newer is needed", "is " + major, "set JAVA_HOME");
+        assertThat(launcher.errorReader().readAllAsString())
+                .contains("Java 25 or newer is needed", "is " + major, "set JAVA_HOME");
         assertThat(launcher.waitFor()).isOne();
         assertThat(home.resolve("arguments")).doesNotExist();
     }
 
     @Test
     void shouldStartDevAsALocalNodeIsStarted() throws Exception {
-        Path seen = launch("dev", Map.of("MAJOR", Integer.toString(Runtime.version().feature())));
+        Path seen =
+                launch("dev", Map.of("MAJOR", Integer.toString(Runtime.version().feature())));
 
         assertThat(Files.readAllLines(seen.resolve("arguments")))
                 .filteredOn(option -> option.startsWith("-") && !option.matches("-cp|-XX:OnOutOfMemoryError=.*"))

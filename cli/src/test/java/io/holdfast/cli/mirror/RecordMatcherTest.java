@@ -31,7 +31,8 @@ class RecordMatcherTest {
         RecordMatcher matcher = new RecordMatcher(findings, Duration.ofDays(1), 2);
 
         matcher.compare(null, record(0, 7));
-        matcher.compare(new Placed(1, 0, new LogRecord(1, new byte[] {8}, null, List.of())), null); // an expired tombstone
+        matcher.compare(
+                new Placed(1, 0, new LogRecord(1, new byte[] {8}, null, List.of())), null); // an expired tombstone
         matcher.passLater(record(2, 7), null);
         matcher.finish();
 

@@ -20,7 +20,8 @@ class SourceCheckTest {
 
     private static SourceCheck check(Duration keepTombstones, boolean deletesInside, Long... skipped) {
         return new SourceCheck(
-                new MirroredTopic.Partition("", 0, 100, 100, 100, List.of(skipped), List.of(), 0, 0, "", 0, new byte[0], 100, 0),
+                new MirroredTopic.Partition(
+                        "", 0, 100, 100, 100, List.of(skipped), List.of(), 0, 0, "", 0, new byte[0], 100, 0),
                 keepTombstones,
                 deletesInside,
                 Fingerprint.in(chunk(9L).batches(), 9));

@@ -125,7 +125,10 @@ class CompactionSimulationTest {
 
         private static LogRecord record(@Nullable String key, @Nullable String value) {
             return new LogRecord(
-                    1, key == null ? null : key.getBytes(UTF_8), value == null ? null : value.getBytes(UTF_8), List.of());
+                    1,
+                    key == null ? null : key.getBytes(UTF_8),
+                    value == null ? null : value.getBytes(UTF_8),
+                    List.of());
         }
 
         /** @param entries after so many it breaks off */

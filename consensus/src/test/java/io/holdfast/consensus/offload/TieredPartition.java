@@ -65,7 +65,8 @@ final class TieredPartition implements Closeable {
             batch.add(new LogRecord(
                     first + i,
                     null,
-                    ByteBuffer.allocate(bytes).putLong(first + i).array(), List.of()));
+                    ByteBuffer.allocate(bytes).putLong(first + i).array(),
+                    List.of()));
         }
         appendMs.put(first, clockMs.addAndGet(10));
         replica.writes()

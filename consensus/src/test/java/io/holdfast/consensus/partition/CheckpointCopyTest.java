@@ -77,7 +77,8 @@ class CheckpointCopyTest {
     private void write(int records) throws IOException {
         for (int i = 0; i < records; i++) {
             RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE);
-            builder.add(new LogRecord(1, null, ("record " + log.nextOffset() + "x".repeat(1000)).getBytes(UTF_8), List.of()));
+            builder.add(new LogRecord(
+                    1, null, ("record " + log.nextOffset() + "x".repeat(1000)).getBytes(UTF_8), List.of()));
             ByteBuffer batch = builder.build();
             FrameId id = new FrameId(++index, 1);
             log.writeAhead(id, batch);

@@ -23,7 +23,8 @@ class DeadLetterBatchTest {
 
     @Test
     void shouldKeepARecordThatIsSmallOnlyWhenCompressed() throws Exception {
-        assertThat(batch.add(new LogRecord(0, null, new byte[3 * BYTES_MAX], List.of()))).isTrue();
+        assertThat(batch.add(new LogRecord(0, null, new byte[3 * BYTES_MAX], List.of())))
+                .isTrue();
         assertThat(batch.add(new LogRecord(0, null, new byte[1], List.of()))).isFalse();
         assertThat(records().get(0).value()).hasSize(3 * BYTES_MAX);
     }

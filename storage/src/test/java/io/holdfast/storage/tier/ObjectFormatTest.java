@@ -36,7 +36,8 @@ class ObjectFormatTest {
         for (long first : firsts) {
             RecordBatchBuilder builder = new RecordBatchBuilder(Compression.NONE);
             LongStream.of(first, first + 1)
-                    .forEach(one -> builder.add(new LogRecord(one * 1000, null, ("record " + one).getBytes(UTF_8), List.of())));
+                    .forEach(one ->
+                            builder.add(new LogRecord(one * 1000, null, ("record " + one).getBytes(UTF_8), List.of())));
             ByteBuffer batch = builder.build();
             RecordBatch.stamp(batch, first, 3);
             entries.add(new BatchEntry(

@@ -40,7 +40,8 @@ final class Inbox implements LiveReceiver {
     }
 
     static LiveMessage request(String subject, String replyTo) {
-        return new LiveMessage(Subject.parse(subject), Subject.parse(replyTo), new LogRecord(0, null, new byte[0], List.of()));
+        return new LiveMessage(
+                Subject.parse(subject), Subject.parse(replyTo), new LogRecord(0, null, new byte[0], List.of()));
     }
 
     static LiveMessage fromLog(String subject, LiveMessage.Origin origin) {

@@ -35,7 +35,9 @@ class ReplyCallTest {
         scene.findNoMajority();
 
         responder.publish(new LiveMessage(
-                Objects.requireNonNull(requests.get(0).replyTo()), null, new LogRecord(0, null, "7".getBytes(UTF_8), List.of())));
+                Objects.requireNonNull(requests.get(0).replyTo()),
+                null,
+                new LogRecord(0, null, "7".getBytes(UTF_8), List.of())));
         scene.findNoMajority();
 
         assertThat(call.thenApply(response -> response.getReply().getValue().toStringUtf8()))

@@ -1,14 +1,14 @@
 package io.holdfast.node.schema.format.avro;
 
-import io.holdfast.node.schema.format.JsonText;
-import java.util.IdentityHashMap;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.holdfast.node.schema.format.JsonText;
 import io.holdfast.node.schema.format.SchemaLimits;
 import io.holdfast.node.schema.format.SchemaWalk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +25,6 @@ final class AvroEncoder {
     private final SchemaWalk walk;
     /** Avro has them as trees of Jackson 2. */
     private final Map<Schema.Field, JsonNode> defaults = new IdentityHashMap<>();
-
 
     AvroEncoder(SchemaWalk walk) {
         this.walk = walk;
@@ -114,8 +113,9 @@ final class AvroEncoder {
     }
 
     private void writeDefault(Schema.Field field) {
-        JsonNode value = defaults.computeIfAbsent(field, _ -> JsonText.readSchema(Accessor.defaultValue(field).toString()));
-write(field.name(), field.schema(), value, AvroNotation.DEFAULT);
+        JsonNode value = defaults.computeIfAbsent(
+                field, _ -> JsonText.readSchema(Accessor.defaultValue(field).toString()));
+        write(field.name(), field.schema(), value, AvroNotation.DEFAULT);
     }
 
     /** A field that is unknown or missing. Avro ignores unknown fields in a default. */
