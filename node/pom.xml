@@ -37,6 +37,7 @@
     <dependency><groupId>org.webjars.npm</groupId><artifactId>lit-html</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
