@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  */
 class StoredFieldsTest {
     /** The highest level in {@code stored-fields.txt}. */
-    private static final int RELEASED = 4;
+    private static final int RELEASED = 5;
 
     /** The level that each stored field or value names, by "type number:kind"; 0 if it names none. */
     private static final Map<String, Integer> stored = new TreeMap<>();
