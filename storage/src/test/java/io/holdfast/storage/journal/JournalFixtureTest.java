@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A released journal with each kind of record, and a replacement that a crash has interrupted. A single node writes only some of these. */
 class JournalFixtureTest {
@@ -26,9 +27,10 @@ class JournalFixtureTest {
     @TempDir
     Path folder;
 
-    @Test
-    void shouldOpenTheJournalOfLevel4() throws IOException {
-        try (FileSystem fixture = FileSystems.newFileSystem(Path.of("src/test/resources/level-4/journal.zip"))) {
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void shouldOpenTheJournalOfARelease(int level) throws IOException {
+        try (FileSystem fixture = FileSystems.newFileSystem(fixture(level))) {
             copy(fixture.getPath("/"), folder);
         }
         assertThat(files(folder)).anyMatch(file -> file.toString().endsWith(".journal.replacement"));
@@ -55,6 +57,10 @@ class JournalFixtureTest {
                     + UTF_8.decode(log.read(index).data()));
         }
         return text.toString();
+    }
+
+    static Path fixture(int level) {
+        return Path.of("src/test/resources/level-" + level, "journal.zip");
     }
 
     static JournalSettings settings(LongSupplier nowMs) {

@@ -44,7 +44,7 @@ class JournalFixtureWriterTest {
         Path rewritten = JournalFixtureTest.files(folder).get(0);
         Files.move(rewritten, Path.of(rewritten + JournalRewrite.COMPLETE));
 
-        Path zip = Path.of("src/test/resources", "level-" + Integer.getInteger("holdfast.level"), "journal.zip");
+        Path zip = JournalFixtureTest.fixture(Integer.getInteger("holdfast.level"));
         Files.createDirectories(zip.getParent());
         try (FileSystem fixture = FileSystems.newFileSystem(zip, Map.of("create", true))) {
             JournalFixtureTest.copy(folder, fixture.getPath("/"));
