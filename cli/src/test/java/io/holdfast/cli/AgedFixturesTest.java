@@ -6,4 +6,9 @@ class AgedFixturesTest extends FixturesTest {
     FixtureAge age() {
         return FixtureAge.TEN_YEARS;
     }
+
+    @Override
+    String restoringEngine() {
+        return "shared";
+    }
 }

@@ -9,8 +9,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -72,6 +74,14 @@ final class FixtureNode implements AutoCloseable {
         start();
     }
 
+    /** Restarts the node with certificates, and returns those of its administrator. It still accepts {@link #client}. */
+    Path secure() throws IOException {
+        stop();
+        Path administrator = Objects.requireNonNull(cluster.secure(true).administrator());
+        start();
+        return administrator;
+    }
+
     void kill() {
         node.kill();
     }
@@ -85,13 +95,17 @@ final class FixtureNode implements AutoCloseable {
     /** Kills the node if it runs, and keeps its data directory. */
     void keep(String name) throws IOException {
         kill();
-        zip(data(), fixture(name));
+        keepFolder(data(), name);
     }
 
-    void keepBackup(String name) throws IOException, InterruptedException {
+    void keepFolder(Path tree, String name) throws IOException {
+        zip(tree, Path.of("src/test/resources/level-" + level, name + ".zip"));
+    }
+
+    void keepBackup(String name, String... options) throws IOException, InterruptedException {
         Path backup = folder.resolve("backup");
-        runBackup("create", backup);
-        zip(backup, fixture(name));
+        runBackup("create", backup, options);
+        keepFolder(backup, name);
     }
 
     void keepWithBackup(String name) throws IOException, InterruptedException {
@@ -99,23 +113,13 @@ final class FixtureNode implements AutoCloseable {
         keep("ratis-" + name);
     }
 
-    private Path fixture(String name) {
-        return Path.of("src/test/resources/level-" + level, name + ".zip");
-    }
-
-    void runBackup(String action, Path backup) throws IOException, InterruptedException {
+    void runBackup(String action, Path backup, String... options) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Path log = folder.resolve("backup.log");
-        Process command = new ProcessBuilder(
-                        java,
-                        "-cp",
-                        CLASS_PATH,
-                        Main.class.getName(),
-                        "backup",
-                        action,
-                        backup.toString(),
-                        "-a",
-                        address())
+        List<String> words = new ArrayList<>(List.of(java, "-cp", CLASS_PATH, Main.class.getName()));
+        words.addAll(List.of("backup", action, backup.toString(), "-a", address()));
+        words.addAll(List.of(options));
+        Process command = new ProcessBuilder(words)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

@@ -2,6 +2,7 @@ package io.holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.cli.backup.FakeBucket;
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.cli.local.LocalNode;
 import io.holdfast.client.Engine;
@@ -30,6 +31,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("tool")
 class FixtureWriterTest {
     private static final Map<String, String> MQTT = Map.of("HOLDFAST_LISTEN_MQTT_PORT", String.valueOf(MqttWire.PORT));
+
+    private static final Map<String, String> AWS = Map.of(
+            "AWS_ACCESS_KEY_ID", "made-up",
+            "AWS_SECRET_ACCESS_KEY", "made-up",
+            "AWS_REGION", "eu-north-1",
+            "AWS_EC2_METADATA_DISABLED", "true");
 
     @TempDir
     Path folder;
@@ -76,20 +83,14 @@ class FixtureWriterTest {
         }
     }
 
-    /**
-     * The journal of Ratis, with small and large entries that no checkpoint has. Each later start begins a file that says where the
-     * log ends. In a version that obeys {@code raft.journal}, the first start writes Ratis' files, and the second moves their entries.
-     */
+    /** The journal of Ratis, with small and large entries that no checkpoint has. Each later start begins a file that says where the log ends. */
     @Test
     void writeRaftJournal() throws Exception {
-        try (FixtureNode node = start(
-                Map.of("HOLDFAST_RAFT_JOURNAL", "false"),
-                "partitions.hibernate-after: 0s",
-                "raft.checkpoint-interval: 1h")) {
+        try (FixtureNode node = start("partitions.hibernate-after: 0s", "raft.checkpoint-interval: 1h")) {
             StoredLargeEntries.write(node.client);
             for (int restart = 0; restart < 2; restart++) {
                 node.kill();
-                node.start(Map.of("HOLDFAST_RAFT_JOURNAL", "true"));
+                node.start();
                 StoredLargeEntries.append(node.client);
             }
             node.keep("ratis-journal");
@@ -109,62 +110,76 @@ class FixtureWriterTest {
         }
     }
 
-    /** Several features in one node. Only the jars of the latest release write this one: the others can be from any commit of their level. */
+    /**
+     * What the levels 1 to 4 store, in one node. Only the jars of a release write this one. Use an idle machine: the locks of RocketMQ end
+     * if the node runs for a minute after its restart.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"ratis", "shared"})
     void writeReleased(String engine) throws Exception {
-        writeAroundACheckpoint(
-                engine,
-                "released",
-                (client, host) -> {
-                    release(client, host).writeFirst();
-                    new StoredLevel4(client, host).writeFirst();
-                },
-                (client, host) -> {
-                    new StoredLevel4(client, host).writeSecond();
-                    release(client, host).writeSecond();
-                });
+        try (FixtureNode node = startWithCheckpoints(engine)) {
+            release(node).writeFirst();
+            new StoredLevel4(node.client, node.host()).writeFirst();
+            restartAfterTheLastCheckpoint(node);
+            new StoredLevel4(node.client, node.host()).writeSecond();
+            release(node).writeSecond();
+            keep(node, engine, "released");
+        }
     }
 
-    private static StoredRelease release(HoldfastClient client, String host) {
-        return new StoredRelease(new StoredState(client.cluster().describe().featureLevel(), client, host + ":9092"));
+    private static StoredRelease release(FixtureNode node) {
+        return new StoredRelease(new StoredState(node.level, node.client, node.host() + ":9092"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"ratis", "shared"})
     void writeLevel5(String engine) throws Exception {
-        writeAroundACheckpoint(
-                engine,
-                "additions",
-                (client, host) -> new StoredLevel5(client, host + ":9092").writeFirst(),
-                (client, host) -> new StoredLevel5(client, host + ":9092").writeSecond());
+        try (TierFolder _ = new TierFolder();
+                FixtureNode node = startWithCheckpoints(engine)) {
+            StoredLevel5 level5 = new StoredLevel5(node.client, node.host());
+            level5.writeFirst();
+            restartAfterTheLastCheckpoint(node);
+            level5.writeSecond();
+            keep(node, engine, "additions");
+            StoredTier.unblock();
+            node.keepFolder(TierFolder.PATH, engine + "-objects");
+        }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"ratis", "shared"})
-    void writeTier(String engine) throws Exception {
-        writeAroundACheckpoint(
-                engine,
-                "tier",
-                (client, host) -> new StoredTier(client).write("checkpoint"),
-                (client, host) -> new StoredTier(client).write("log"));
-        LocalCluster.deleteTree(StoredTier.PLACE);
+    /** The commands that follow deletions in the tier, and an adoption. The fixture does not have the remaining objects. */
+    @Test
+    void writeSweptTier() throws Exception {
+        try (TierFolder _ = new TierFolder();
+                FixtureNode node = start(
+                        variables("1h"),
+                        "partitions.engine: shared",
+                        "partitions.hibernate-after: 0s",
+                        "storage.tier-delete-after: 1s")) {
+            node.client.tier().set(Files.createDirectory(TierFolder.PATH).toString(), "");
+            node.client.tier().adopt();
+            new StoredTier(node.client, "swept").writeSwept();
+            node.keep("shared-swept");
+        }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"ratis", "shared"})
-    void writeDeletions(String engine) throws Exception {
-        writeAroundACheckpoint(
-                engine,
-                "deletions",
-                (client, host) -> new StoredDeletions(client, "checkpoint").write(),
-                (client, host) -> new StoredDeletions(client, "log").write());
+    @Test
+    void writeSecrets() throws Exception {
+        try (FixtureNode node = start()) {
+            StoredSecrets.write(node.client);
+            node.keepBackup(
+                    "secrets-backup",
+                    "--secrets",
+                    "--key-file=" + StoredSecrets.keyFile(folder),
+                    "--certificates=" + node.secure());
+        }
     }
 
-    /** The repair recovers each partition, also the shard with archived transactional ids. */
+    /** The repair recovers each partition, also the shard with archived transactional ids. Then the cluster adopts its empty bucket. */
     @Test
     void writeRepaired() throws Exception {
-        try (FixtureNode node = start()) {
+        try (FakeBucket bucket = new FakeBucket();
+                FixtureNode node = start(AWS)) {
+            node.client.tier().set("s3://b/tier", bucket.endpoint().toString());
             new StoredArchivedIds(node.client, "repaired").write();
             node.stop();
             Files.write(node.data().resolve("state/flushed"), new byte[] {1, 2, 3});
@@ -176,34 +191,35 @@ class FixtureWriterTest {
             }
             node.start();
             assertThat(node.client.transactions().list()).isNotEmpty();
+            assertThat(node.client.tier().status().awaitsAdoption()).isTrue();
+            node.client.tier().adopt();
             node.stop();
             node.keep("ratis-repaired");
         }
     }
 
-    private interface Step {
-        void write(HoldfastClient client, String host) throws Exception;
+    private FixtureNode startWithCheckpoints(String engine) throws IOException {
+        return start(variables("2s"), "partitions.engine: " + engine, "partitions.hibernate-after: 0s");
     }
 
-    private void writeAroundACheckpoint(String engine, String name, Step first, Step second) throws Exception {
-        try (FixtureNode node =
-                start(variables("2s"), "partitions.engine: " + engine, "partitions.hibernate-after: 0s")) {
-            first.write(node.client, node.host());
-            Thread.sleep(10_000); // the shared engine writes checkpoints at their interval, but not at a stop
-            node.stop();
-            node.start(variables("1h"));
-            second.write(node.client, node.host());
-            if (engine.equals("ratis")) {
-                node.keepBackup(name + "-backup");
-            }
-            node.keep(engine + "-" + name);
+    private static void restartAfterTheLastCheckpoint(FixtureNode node) throws IOException, InterruptedException {
+        Thread.sleep(10_000); // the shared engine writes checkpoints at their interval, but not at a stop
+        node.stop();
+        node.start(variables("1h"));
+    }
+
+    /** A backup does not depend on the engine. */
+    private static void keep(FixtureNode node, String engine, String name) throws IOException, InterruptedException {
+        if (engine.equals("ratis")) {
+            node.keepBackup(name + "-backup");
         }
+        node.keep(engine + "-" + name);
     }
 
     private static Map<String, String> variables(String checkpointInterval) {
         Map<String, String> variables = new HashMap<>(StoredLevel4.PORTS);
         variables.put("HOLDFAST_LISTEN_KAFKA_PORT", "9092");
-        variables.put("HOLDFAST_STORAGE_TIER_OBJECT_SIZE", "1KiB");
+        variables.put("HOLDFAST_STORAGE_TIER_OBJECT_SIZE", StoredTier.OBJECT_SIZE);
         variables.put("HOLDFAST_RAFT_CHECKPOINT_INTERVAL", checkpointInterval);
         return variables;
     }
@@ -231,7 +247,9 @@ class FixtureWriterTest {
     @Test
     void writeExclusions() throws Exception {
         writeTopics(
-                "exclusions", (client, topic) -> new StoredExclusions(client, topic).write(), StoredExclusions.SETTING);
+                "exclusions",
+                (client, topic) -> new StoredExclusions(client, topic).write(),
+                "listen.pulsar-port: " + PulsarWire.PORT);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.holdfast.client.Message;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.SessionStatus;
+import io.holdfast.client.TierStatus;
 import io.holdfast.client.Transaction;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.node.Node;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -52,6 +54,11 @@ class FixturesTest {
         return FixtureAge.TEN_MINUTES;
     }
 
+    /** The backups of releases take long to restore, so each age takes one engine. */
+    String restoringEngine() {
+        return "ratis";
+    }
+
     @AfterEach
     void resetClock() {
         FixtureAge.resetClock();
@@ -63,6 +70,11 @@ class FixturesTest {
 
     static IntStream laterLevels() {
         return levels().skip(1);
+    }
+
+    static Stream<Arguments> levelsOnBothEngines() {
+        return levels().boxed()
+                .flatMap(level -> Stream.of(Arguments.of(level, "ratis"), Arguments.of(level, "shared")));
     }
 
     static Stream<Arguments> directoriesWithTwoJournals() {
@@ -96,7 +108,7 @@ class FixturesTest {
                                         UTF_8)
                                 .contains(
                                         "the feature level can be raised from " + served + " to " + FeatureLevel.KNOWN))
-                        .isEqualTo(level < FeatureLevel.KNOWN);
+                        .isEqualTo(served < FeatureLevel.KNOWN);
             }
             assertThat(producer.send(ProducerRecord.of("orders", null, new byte[1]))
                             .join()
@@ -132,9 +144,11 @@ class FixturesTest {
         }
     }
 
-    @Test
-    void shouldOpenTheJournalOfRatisWithMovedSmallAndLargeEntries() throws Exception {
-        Path data = unzip(4, "ratis-journal");
+    /** At level 4, some entries have moved there from the files of Ratis. */
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void shouldOpenTheJournalOfRatisWithSmallAndLargeEntries(int level) throws Exception {
+        Path data = unzip(level, "ratis-journal");
         assertThat(StoredLargeEntries.isInJournal(data.resolve("raft"), "between"))
                 .isTrue();
         assertThat(StoredLargeEntries.isInJournal(data.resolve("raft"), StoredLargeEntries.LARGE))
@@ -459,11 +473,11 @@ class FixturesTest {
     }
 
     @ParameterizedTest
-    @MethodSource("levels")
-    void shouldRestoreABackup(int level) throws Exception {
+    @MethodSource("levelsOnBothEngines")
+    void shouldRestoreABackup(int level, String engine) throws Exception {
         Path backup = unzip(level, "backup");
 
-        try (Node node = OneNode.start(folder.resolve("data"), host, KAFKA);
+        try (Node node = OneNode.start(folder.resolve("data"), host, KAFKA, "partitions.engine=" + engine);
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
             CommandRun.output("backup", "verify", backup.toString());
             CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
@@ -568,7 +582,7 @@ class FixturesTest {
     void shouldRestoreWhatTheReleaseOfLevel3HasWritten() throws Exception {
         Path backup = unzip(3, "released-backup");
 
-        try (Node node = OneNode.start(folder.resolve("data"), host, KAFKA);
+        try (Node node = OneNode.start(folder.resolve("data"), host, KAFKA, "partitions.engine=" + restoringEngine());
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
             CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
             new StoredRelease(new StoredState(3, client, host + ":9092")).assertKept(age());
@@ -576,9 +590,9 @@ class FixturesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ratis", "shared"})
-    void shouldOpenWhatTheReleaseOfLevel4HasWritten(String engine) throws Exception {
-        Path data = unzip(4, engine + "-released");
+    @CsvSource({"4, ratis", "4, shared", "5, ratis", "5, shared"})
+    void shouldOpenWhatALaterReleaseHasWritten(int level, String engine) throws Exception {
+        Path data = unzip(level, engine + "-released");
         assertThat(StoredLargeEntries.isInJournal(engine.equals("ratis") ? data.resolve("raft") : data, "between"))
                 .isTrue();
 
@@ -587,91 +601,103 @@ class FixturesTest {
             StoredLevel4 level4 = new StoredLevel4(client, host);
             level4.assertLocksDecisionsAndCopies();
             level4.assertKept(age());
-            StoredState state = new StoredState(4, client, host + ":9092");
+            StoredState state = new StoredState(level, client, host + ":9092");
             new StoredRelease(state).assertKept(age());
             state.assertLeasesAndUsers();
         }
     }
 
-    @Test
-    void shouldRestoreWhatTheReleaseOfLevel4HasWritten() throws Exception {
-        Path backup = unzip(4, "released-backup");
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void shouldRestoreWhatALaterReleaseHasWritten(int level) throws Exception {
+        Path backup = unzip(level, "released-backup");
 
-        try (Node node = startForLevel4(folder.resolve("data"), "shared");
+        try (Node node = startForLevel4(folder.resolve("data"), restoringEngine());
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
             CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
             new StoredLevel4(client, host).assertKept(age());
-            new StoredRelease(new StoredState(4, client, host + ":9092")).assertKept(age());
+            new StoredRelease(new StoredState(level, client, host + ":9092")).assertKept(age());
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"ratis", "shared"})
     void shouldOpenWhatLevel5Adds(String engine) throws Exception {
-        try (Node node = OneNode.start(unzip(5, engine + "-additions"), host, KAFKA, "partitions.engine=" + engine);
-                HoldfastClient client = HoldfastClient.connect(node.address())) {
-            StoredLevel5 level5 = new StoredLevel5(client, host + ":9092");
-            level5.assertKept();
-            level5.assertMembersIdsAndDiscard();
+        try (TierFolder _ = new TierFolder()) {
+            unzipTo(TierFolder.PATH, 5, engine + "-objects");
+
+            try (Node node = startForLevel5(unzip(5, engine + "-additions"), engine);
+                    HoldfastClient client = HoldfastClient.connect(node.address())) {
+                StoredLevel5 level5 = new StoredLevel5(client, host);
+                level5.assertKept();
+                level5.assertDirectoryKept();
+            }
         }
     }
 
-    @Test
-    void shouldRestoreWhatLevel5Adds() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void shouldRestoreWhatLevel5Adds(String engine) throws Exception {
         Path backup = unzip(5, "additions-backup");
 
-        try (Node node = OneNode.start(folder.resolve("data"), host);
+        try (Node node = startForLevel5(folder.resolve("data"), engine);
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
+            client.tier().set(Files.createDirectory(folder.resolve("tier")).toString(), "");
             CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
-            new StoredLevel5(client, host + ":9092").assertKept();
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"ratis", "shared"})
-    void shouldOpenTheListsOfTheTier(String engine) throws Exception {
-        try (Node node = OneNode.start(unzip(5, engine + "-tier"), host, "partitions.engine=" + engine);
-                HoldfastClient client = HoldfastClient.connect(node.address())) {
-            new StoredTier(client).assertListed();
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"ratis", "shared"})
-    void shouldOpenDeletionsAndARefusedRestore(String engine) throws Exception {
-        try (Node node = OneNode.start(unzip(5, engine + "-deletions"), host, "partitions.engine=" + engine);
-                HoldfastClient client = HoldfastClient.connect(node.address())) {
-            new StoredDeletions(client, "checkpoint").assertKept();
-            new StoredDeletions(client, "log").assertKept();
+            new StoredLevel5(client, host).assertKept();
         }
     }
 
     @Test
-    void shouldFenceTheArchivedIdsOfARepairedNode() throws Exception {
+    void shouldOpenATierWhoseGarbageIsDeleted() throws Exception {
+        try (Node node = startForLevel5(unzip(5, "shared-swept"), "shared");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            new StoredTier(client, "swept").assertSwept();
+        }
+    }
+
+    @Test
+    void shouldRestorePasswordsAndApiKeysFromAnEncryptedBackup() throws Exception {
+        Path certificates = folder.resolve("certificates");
+        CommandRun.output("certificate", "create", "--out", certificates.toString(), host);
+        Path backup = unzip(5, "secrets-backup");
+
+        try (Node node = OneNode.start(folder.resolve("data"), host, "security.certificates=" + certificates)) {
+            CommandRun.output(
+                    "backup",
+                    "restore",
+                    backup.toString(),
+                    "--address=" + node.address(),
+                    "--key-file=" + StoredSecrets.keyFile(folder),
+                    "--certificates=" + certificates.resolve("admin"));
+
+            StoredSecrets.assertBothLogIn(node.address(), certificates);
+        }
+    }
+
+    /** No topic uses the tier, so the node does not call its endpoint. */
+    @Test
+    void shouldKeepTheFencedIdsAndTheAdoptedBucketOfARepairedNode() throws Exception {
         try (Node node = OneNode.start(unzip(5, "ratis-repaired"), host, "partitions.engine=ratis");
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
             new StoredArchivedIds(client, "repaired").assertFenced();
+            TierStatus tier = client.tier().status();
+            assertThat(tier.place()).isEqualTo("s3://b/tier");
+            assertThat(tier.endpoint()).startsWith("http://127.0.0.1:");
+            assertThat(tier.awaitsAdoption()).isFalse();
         }
     }
 
-    @Test
-    void shouldRestoreTopicsWithTrimmedGaps() throws Exception {
-        try (Node node = OneNode.start(folder.resolve("data"), host);
-                HoldfastClient client = HoldfastClient.connect(node.address())) {
-            CommandRun.output("backup", "restore", unzip(5, "deletions-backup").toString(), "-a", node.address());
-            new StoredDeletions(client, "checkpoint").assertOffsets();
-            new StoredDeletions(client, "log").assertOffsets();
-        }
-    }
-
-    @Test
-    void shouldRestoreTopicsThatUseTheTier() throws Exception {
-        try (Node node = OneNode.start(folder.resolve("data"), host, "storage.tier-object-size=1KiB");
-                HoldfastClient client = HoldfastClient.connect(node.address())) {
-            client.tier().set(Files.createDirectory(folder.resolve("tier")).toString(), "");
-            CommandRun.output("backup", "restore", unzip(5, "tier-backup").toString(), "-a", node.address());
-            new StoredTier(client).assertRestored();
-        }
+    /** The garbage of the tier stays at each age. */
+    private Node startForLevel5(Path data, String engine) throws IOException, InterruptedException {
+        return OneNode.start(
+                data,
+                host,
+                KAFKA,
+                PulsarWire.SETTING,
+                "partitions.engine=" + engine,
+                "storage.tier-object-size=" + StoredTier.OBJECT_SIZE,
+                "storage.tier-delete-after=4000d");
     }
 
     private Node startForLevel4(Path data, String engine) throws IOException, InterruptedException {
@@ -730,7 +756,11 @@ class FixturesTest {
     }
 
     static Path unzip(Path folder, int level, String name) throws IOException {
-        Path tree = Files.createDirectory(folder.resolve(name));
+        return unzipTo(folder.resolve(name), level, name);
+    }
+
+    private static Path unzipTo(Path tree, int level, String name) throws IOException {
+        Files.createDirectory(tree);
         try (ZipInputStream in = open(level, name)) {
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
                 if (entry.isDirectory()) {

@@ -10,7 +10,7 @@ record StoredLevel4(HoldfastClient client, String host) {
     /** The environment that the writing node needs. */
     static final Map<String, String> PORTS = Map.of(
             "HOLDFAST_LISTEN_MQTT_PORT", String.valueOf(MqttWire.PORT),
-            "HOLDFAST_LISTEN_PULSAR_PORT", String.valueOf(StoredExclusions.PORT),
+            "HOLDFAST_LISTEN_PULSAR_PORT", String.valueOf(PulsarWire.PORT),
             "HOLDFAST_LISTEN_ROCKETMQ_PORT", String.valueOf(StoredLocks.PORT));
 
     private static final List<String> PLACES = List.of("checkpoint", "log");

@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The bucket {@code b} and Amazon's token service on loopback, with faults that real stores have. */
-final class FakeBucket implements AutoCloseable {
+public final class FakeBucket implements AutoCloseable {
     static final String ROLE_KEY = "made-up-key-of-role";
 
     final Map<String, String> objects = new ConcurrentSkipListMap<>();
@@ -29,13 +29,13 @@ final class FakeBucket implements AutoCloseable {
 
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
-    FakeBucket() throws IOException {
+    public FakeBucket() throws IOException {
         server.createContext("/b", this::bucket);
         server.createContext("/", FakeBucket::assumeRole);
         server.start();
     }
 
-    URI endpoint() {
+    public URI endpoint() {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     }
 
