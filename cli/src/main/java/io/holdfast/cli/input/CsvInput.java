@@ -217,7 +217,7 @@ public final class CsvInput implements RecordInput {
         String field = schema.field(column);
         JsonNode value =
                 typed.value(column, cell, isField ? schema.kinds(field) : whole).orElse(StringNode.valueOf(cell));
-        return (isField ? JsonNodeFactory.instance.objectNode().<JsonNode>set(field, value) : value).toString();
+        return (isField ? JsonNodeFactory.instance.objectNode().set(field, value) : value).toString();
     }
 
     private static boolean isKey(InputEncoder schema, String json) {

@@ -84,7 +84,7 @@ record NsqReports(GatewayContext gateway) {
         ArrayNode tombstones = topics.putArray("tombstones");
         topics.path("topics").forEach(topic -> tombstones.add(false));
         ObjectNode json = object();
-        producers().map(node -> producer(node).<ObjectNode>setAll(topics)).forEach(json.putArray("producers")::add);
+        producers().map(node -> producer(node).setAll(topics)).forEach(json.putArray("producers")::add);
         return json;
     }
 

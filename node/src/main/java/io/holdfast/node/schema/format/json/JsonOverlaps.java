@@ -42,7 +42,7 @@ final class JsonOverlaps {
         for (JsonNode part : parts) {
             if (part.path("oneOf").size() > 1) {
                 choices.addObject()
-                        .<ObjectNode>set("anyOf", part.get("oneOf"))
+                        .set("anyOf", part.get("oneOf"))
                         .putObject("not")
                         .set("oneOf", part.get("oneOf"));
             }
