@@ -27,12 +27,23 @@ public record Message(
         long timestampMs) {
 
     /** @throws IllegalArgumentException if a subject is invalid */
-    public Message {
+    public Message( // not compact, which would lose the annotations of the arrays
+            String subject,
+            byte @Nullable [] key,
+            byte @Nullable [] value,
+            List<RecordHeader> headers,
+            @Nullable String replyTo,
+            long timestampMs) {
         Subject.parse(subject);
         if (replyTo != null) {
             Subject.parse(replyTo);
         }
-        headers = List.copyOf(headers);
+        this.subject = subject;
+        this.key = key;
+        this.value = value;
+        this.headers = List.copyOf(headers);
+        this.replyTo = replyTo;
+        this.timestampMs = timestampMs;
     }
 
     public static Message of(String subject, byte @Nullable [] value) {
