@@ -72,7 +72,7 @@ class ExchangePermissionsIT extends HealthyCluster {
         assertThat(administrator
                         .get(1, "/v1/permissions?grantee=" + name)
                         .json()
-                        .findValuesAsText("resource"))
+                        .findValuesAsString("resource"))
                 .containsExactlyInAnyOrder("/listed", "listed.*");
     }
 
