@@ -54,7 +54,6 @@ public final class KafkaAcls {
         this.operations = gateway.operations();
     }
 
-    /** Without those on subjects, which Kafka has no resource type for. */
     private CompletableFuture<List<Permission>> permissions(RequestContext context, String page) {
         return operations
                 .call(
@@ -73,6 +72,7 @@ public final class KafkaAcls {
     private CompletableFuture<List<Permission>> matching(RequestContext context, AclBindingFilter filter) {
         return permissions(context, "")
                 .thenApply(all -> all.stream()
+                        .filter(KafkaPermissions::hasAcl)
                         .filter(one -> filter.matches(binding(KafkaPermissions.acl(one))))
                         .toList());
     }

@@ -146,6 +146,11 @@ public final class KafkaPermissions {
                 .orElse(AclOperation.DESCRIBE);
     }
 
+    /** Kafka has no resource type for subjects and exchanges. */
+    static boolean hasAcl(Permission permission) {
+        return OPERATIONS.containsKey(permission.getResourceType());
+    }
+
     private static byte kafkaType(ResourceType type) {
         return (switch (type) {
                     case RESOURCE_TYPE_TOPIC -> org.apache.kafka.common.resource.ResourceType.TOPIC;
