@@ -3,6 +3,7 @@ package io.holdfast.chaos.environment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.holdfast.cli.local.JvmOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +52,7 @@ abstract class OnFaultyDisk {
                 getClass().getName(),
                 what,
                 data.toRealPath().toString());
+        builder.command().addAll(1, JvmOptions.ACCESS);
         builder.environment().putAll(disk.environment());
         Process process = builder.inheritIO().start();
         try {
