@@ -69,7 +69,7 @@ class PubSubPushIT extends PubSubCluster {
             assertThat(request.headers().getFirst("Content-Type")).startsWith("application/json");
             assertThat(body.path("subscription").asString()).isEqualTo(subscription);
             assertThat(Stream.of("data", "attributes/kind", "orderingKey", "messageId", "message_id"))
-                    .map(field -> body.at("/message/" + field).stringValue())
+                    .map(field -> body.at("/message/" + field).stringValue(null))
                     .containsExactly("YQ==", "order", "key", id, id);
             assertThat(Instant.parse(body.at("/message/publishTime").asString()))
                     .isAfter(Instant.EPOCH);

@@ -81,7 +81,7 @@ class PubSubResourcesIT extends PubSubCluster {
                 post(200, subscription + ":pull", "{'maxMessages': 5}").at("/receivedMessages/0");
 
         assertThat(Stream.of("data", "attributes/kind", "messageId"))
-                .map(field -> pulled.at("/message/" + field).stringValue())
+                .map(field -> pulled.at("/message/" + field).stringValue(null))
                 .containsExactly("/wA=", "order", ids.at("/messageIds/0").asString());
         String ackIds = "'ackIds': [" + pulled.get("ackId") + "]";
         assertThat(post(200, subscription + ":acknowledge", "{" + ackIds + "}")).isEmpty();

@@ -76,7 +76,7 @@ final class TenantKafkaCalls implements TenantTable.Calls, AutoCloseable {
         return switch (field) {
             case "topic_id" -> Uuid.fromString(given.asString());
             case "metadata" -> ConsumerProtocol.serializeSubscription(new Subscription(List.of(given.asString())));
-            default -> given.isArray() ? new Object[0] : given.isNumber() ? given.numberValue() : given.stringValue();
+            default -> given.isArray() ? new Object[0] : given.isNumber() ? given.numberValue() : given.stringValue(null);
         };
     }
 

@@ -67,7 +67,7 @@ class UsersTextTest {
                         .doesNotContainPattern(OBEYED);
             }
             String json = CommandRun.output("consume", "t", "-n", "1", "-o", "json", "-a", address);
-            assertThat(new ObjectMapper().readTree(json).path("value").stringValue())
+            assertThat(new ObjectMapper().readTree(json).path("value").stringValue(null))
                     .isEqualTo(TEXT);
             assertThat(CommandRun.output("consume", "t", "-n", "1", "-a", address))
                     .isEqualTo(TEXT + "\n");

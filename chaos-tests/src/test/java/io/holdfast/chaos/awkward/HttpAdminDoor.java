@@ -64,7 +64,7 @@ final class HttpAdminDoor implements AdminDoor {
                 config.has("maxMessageBytes") ? config.get("maxMessageBytes").asInt() : null,
                 config.path("stampAppendTime").asBoolean(),
                 duration(config.path("timestampAfterMax")),
-                config.path("kafkaSettings").path(Settings.SEGMENT_MS).stringValue());
+                config.path("kafkaSettings").path(Settings.SEGMENT_MS).stringValue(null));
     }
 
     private static Duration duration(JsonNode seconds) {
