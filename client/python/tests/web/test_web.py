@@ -18,11 +18,12 @@ GUNICORN = "gunicorn --bind fd://{} --workers 2 --timeout 120 --preload --config
 
 # https://github.com/apache/pulsar-client-python/issues/52: nothing is sent under gunicorn --preload.
 @pytest.mark.parametrize(
-    "command",
-    [GUNICORN, f"{GUNICORN} -k gevent", "uvicorn --fd {} fastapi_app:app"],
+    ("command", "exit_code"),
+    # After a clean shutdown, Uvicorn raises the signal again.
+    [(GUNICORN, 0), (f"{GUNICORN} -k gevent", 0), ("uvicorn --fd {} fastapi_app:app", -signal.SIGTERM)],
     ids=["flask", "gevent", "fastapi"],
 )
-def test_publishes_consumes_and_stops(holdfast_node, holdfast, command, tmp_path):
+def test_publishes_consumes_and_stops(holdfast_node, holdfast, command, exit_code, tmp_path):
     variables = {**os.environ, "HOLDFAST_ADDRESS": holdfast_node.address, "PYTHONDONTWRITEBYTECODE": "1"}
     with socket.create_server(("127.0.0.1", 0)) as port, (tmp_path / "errors").open("w") as errors:
         arguments = [sys.executable, "-m", *command.format(port.fileno()).split()]
@@ -43,7 +44,7 @@ def test_publishes_consumes_and_stops(holdfast_node, holdfast, command, tmp_path
         watchdog.cancel()
 
     log = (tmp_path / "errors").read_text()
-    assert (server.returncode, shipped) == (0, [f"shipped b'{number}'\n" for number in range(5)]), log
+    assert (server.returncode, shipped) == (exit_code, [f"shipped b'{number}'\n" for number in range(5)]), log
     assert "Traceback" not in log and "come again" not in log, log
     with holdfast.worker("web-orders", group="shipping") as worker:
         assert list(worker.jobs(idle_timeout=0.1)) == []

@@ -50,7 +50,7 @@ func keepsKeys(streams nats.JetStreamContext) {
 
 	must(bucket.Update("mode", []byte("two"), revision))
 	_, err := bucket.Update("mode", []byte("late"), revision)
-	equal(err.Error(), "nats: wrong last sequence: 2")
+	equal(err.Error(), "nats: wrong last sequence: 2: nats: key revision mismatch")
 	equal(string((<-changes).Value()), "two")
 	equal(must(bucket.Keys()), []string{"mode"})
 
