@@ -29,8 +29,7 @@ async def lifespan(app: object) -> AsyncIterator[None]:
             await shipping
 
 
-app = FastAPI()
-app.router.lifespan_context = lifespan  # from FastAPI 0.93 on, you can write FastAPI(lifespan=lifespan)
+app = FastAPI(lifespan=lifespan)
 
 
 @app.post("/orders")
