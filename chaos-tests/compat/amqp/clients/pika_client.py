@@ -2,6 +2,7 @@
 
 Most checks run on a durable and on a temporary queue. The first address declares, and the second one consumes.
 """
+import contextlib
 import datetime
 import decimal
 import sys
@@ -99,6 +100,8 @@ class Scene:
             action(channel)
             channel.exchange_declare("amq.direct", passive=True)
         except ChannelClosedByBroker as closed:
+            with contextlib.suppress(ChannelClosedByBroker):  # pika raises it a second time
+                channel.connection.process_data_events(0)
             return closed.reply_code
         return channel.close()
 
@@ -122,7 +125,7 @@ def bodies(messages):
 def keeps_properties_and_typed_headers(scene):
     queue = scene.queue()
     headers = {"text": "Zürich", "flag": True, "small": -7, "large": 2**40, "none": None, "raw": b"\x00\xff",
-               "price": decimal.Decimal("12.5"), "time": datetime.datetime(2020, 1, 2), "nested": {"list": [1, "a", {}]}}
+               "price": decimal.Decimal("12.5"), "time": datetime.datetime(2020, 1, 2, tzinfo=datetime.UTC), "nested": {"list": [1, "a", {}]}}
     properties = dict(content_type="text/plain", content_encoding="utf-8", delivery_mode=2, priority=3, correlation_id="c",
                       reply_to="r", expiration="600000", message_id="m", timestamp=1577923200, type="t", user_id="guest",
                       app_id="a", headers=headers)
