@@ -27,8 +27,12 @@ import tools.jackson.databind.json.JsonMapper;
 /** Calls JetStream's API for one stream, whose subjects begin with its name. JSON may have single quotes and bare names. */
 record JetStreamUser(Connection connection, String stream) {
     private static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(1000).build())
-                    .streamWriteConstraints(StreamWriteConstraints.builder().maxNestingDepth(1000).build())
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNestingDepth(1000)
+                            .build())
+                    .streamWriteConstraints(StreamWriteConstraints.builder()
+                            .maxNestingDepth(1000)
+                            .build())
                     .build())
             .enable(
                     JsonReadFeature.ALLOW_UNQUOTED_PROPERTY_NAMES,

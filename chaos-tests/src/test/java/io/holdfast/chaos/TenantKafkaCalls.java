@@ -76,7 +76,8 @@ final class TenantKafkaCalls implements TenantTable.Calls, AutoCloseable {
         return switch (field) {
             case "topic_id" -> Uuid.fromString(given.asString());
             case "metadata" -> ConsumerProtocol.serializeSubscription(new Subscription(List.of(given.asString())));
-            default -> given.isArray() ? new Object[0] : given.isNumber() ? given.numberValue() : given.stringValue(null);
+            default ->
+                given.isArray() ? new Object[0] : given.isNumber() ? given.numberValue() : given.stringValue(null);
         };
     }
 
