@@ -51,9 +51,14 @@ public final class JsonBodies {
         }
     }
 
+    /** Empty for an object or an array, so that a wrong value is not taken for an absent one. */
+    public static String text(JsonNode value, String ifAbsent) {
+        return value.isContainer() ? "" : value.asString(ifAbsent);
+    }
+
     /** False if it is missing. Some clients send flags as texts. */
     public static boolean flag(JsonNode object, String name) {
-        String text = object.hasNonNull(name) ? object.get(name).asString("") : "false";
+        String text = text(object.path(name), "false");
         if (!text.equals("true") && !text.equals("false")) {
             throw Refusal.invalid("not_boolean: set " + name + " to true or false");
         }

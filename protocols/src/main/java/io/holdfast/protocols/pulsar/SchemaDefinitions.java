@@ -40,7 +40,7 @@ final class SchemaDefinitions {
         if (schema.getType() == Schema.Type.KeyValue) {
             for (String part : List.of("key", "value")) {
                 json.putObject(part)
-                        .put("type", properties.path(part + ".schema.type").asString("BYTES"))
+                        .put("type", JsonBodies.text(properties.path(part + ".schema.type"), "BYTES"))
                         .put("schema", readSized(data));
             }
         } else {

@@ -2,6 +2,7 @@ package io.holdfast.protocols.rocketmq;
 
 import com.google.common.base.Splitter;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.gateway.JsonBodies;
 import io.holdfast.node.message.TextSelector;
 import java.util.Map;
 import java.util.Set;
@@ -53,7 +54,7 @@ record MessageFilter(String text, Predicate<Map<String, String>> condition) {
             throw RocketMqError.unsupported("filter classes");
         }
         return parse(
-                subscription.path("expressionType").asString(TAG),
+                JsonBodies.text(subscription.path("expressionType"), TAG),
                 subscription.path("subString").asString(""));
     }
 

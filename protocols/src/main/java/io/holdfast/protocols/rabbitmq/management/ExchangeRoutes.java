@@ -94,7 +94,8 @@ final class ExchangeRoutes {
     }
 
     static Exchange parse(String vhost, String name, JsonNode body) {
-        return ExchangeTypes.of(body.path("type").asString("direct"), Json.table(body, "arguments"), Refusal::invalid)
+        return ExchangeTypes.of(
+                        JsonBodies.text(body.path("type"), "direct"), Json.table(body, "arguments"), Refusal::invalid)
                 .setNamespace(vhost)
                 .setName(name)
                 .setDurable(JsonBodies.flag(body, "durable"))

@@ -63,8 +63,8 @@ final class VirtualHostRoutes {
     }
 
     static void check(JsonNode body) {
-        String type = body.path("default_queue_type")
-                .asString(body.at("/metadata/default_queue_type").asString("classic"));
+        String type = JsonBodies.text(
+                body.path("default_queue_type"), JsonBodies.text(body.at("/metadata/default_queue_type"), "classic"));
         if (JsonBodies.flag(body, "tracing")
                 || !Set.of("classic", "undefined", "").contains(type)) {
             throw Refusal.invalid("leave out tracing and default_queue_type: Holdfast's virtual hosts have neither");
