@@ -22,7 +22,7 @@ import java.util.Map;
  */
 public final class FeatureLevel {
     /** The highest level that this version supports. */
-    public static final int KNOWN = 5;
+    public static final int KNOWN = 6;
 
     /** The level of all fields that are marked {@code feature_level = 2}, and of the behaviour that depends on them. */
     public static final int SECOND = 2;
@@ -35,6 +35,9 @@ public final class FeatureLevel {
 
     /** The level of all fields that are marked {@code feature_level = 5}, and of the behaviour that depends on them. */
     public static final int FIFTH = 5;
+
+    /** The level of all fields that are marked {@code feature_level = 6}, and of the behaviour that depends on them. */
+    public static final int SIXTH = 6;
 
     /** The lowest level at which a node opens partitions and serves clients. Only code that applies commands or reads files knows lower ones. */
     public static final int SERVED = FIFTH;
