@@ -149,6 +149,25 @@ class SchemaCommandsTest {
     }
 
     @Test
+    void shouldLetLaterRowsDecideTheDecimalMark() {
+        client.topics().create("prices", 1, 1);
+        output(
+                "{\"type\":\"record\",\"name\":\"R\",\"fields\":[{\"name\":\"price\",\"type\":\"double\"}]}",
+                "schema register prices - --format avro");
+        String produce = "produce prices -i csv --schema prices";
+
+        assertThat(error(1, "price\n1.234\n7\n\"12,50\"\n", produce)).contains("can be 1.234 or 1234");
+        assertThat(error(1, "price\n1.234\n" + (" ".repeat(999) + "\n").repeat(1001) + "\"3,5\"\n", produce))
+                .contains("can be 1.234 or 1234");
+        output("price\n2.345\n0.5\n", produce);
+        output("price\n3.456\n", produce);
+
+        assertThat(output("", "consume prices --decode").lines())
+                .map(line -> line.replaceAll("[^0-9.]", ""))
+                .containsExactly("7.0", "12.5", "3.5", "2.345", "0.5", "3.456");
+    }
+
+    @Test
     void shouldNotGuessTheMeaningOfACell() {
         client.topics().create("cells", 1, 1);
         output(

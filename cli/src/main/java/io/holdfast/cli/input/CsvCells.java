@@ -6,8 +6,9 @@ import io.holdfast.node.schema.format.FieldKind;
 import io.holdfast.node.schema.format.JsonText;
 import io.holdfast.node.schema.format.SchemaException;
 import java.math.BigDecimal;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -24,9 +25,9 @@ import tools.jackson.databind.node.StringNode;
  *
  * @param mark null if the user has named none
  * @param separator of the columns. Spreadsheets take the semicolon where the comma is the decimal mark
- * @param columnsWithComma those in which an earlier cell had a decimal comma
+ * @param hasDecimalPoints for each column whose mark is decided, whether {@code 1.234} is a fraction in it
  */
-record CsvCells(@Nullable DecimalMark mark, char separator, Set<String> columnsWithComma) {
+record CsvCells(@Nullable DecimalMark mark, char separator, Map<String, Boolean> hasDecimalPoints) {
     private static final Pattern WITH_POINT = number(".", ",");
     private static final Pattern WITH_COMMA = number(",", ".");
     private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
@@ -34,13 +35,45 @@ record CsvCells(@Nullable DecimalMark mark, char separator, Set<String> columnsW
     private static final Pattern YEAR_FIRST = Pattern.compile("(?<y>\\d{4})[-/.](?<m>\\d\\d?)[-/.](?<d>\\d\\d?)");
 
     CsvCells(@Nullable DecimalMark mark, char separator) {
-        this(mark, separator, new HashSet<>());
+        this(mark, separator, new HashMap<>());
     }
 
     private static Pattern number(String mark, String otherMark) {
         String grouped = "[1-9]\\d{0,2}(?<group>[" + otherMark + "'’\\h])\\d{3}(?:\\k<group>\\d{3}){0,30}";
         return Pattern.compile("(?<sign>[-+−]?)(?=[" + mark + "]?\\d)(?<whole>" + grouped + "|\\d{0,500})(?:[" + mark
                 + "](?<fraction>\\d{0,500}))?(?<exponent>[eE][-+]?\\d{1,3})?");
+    }
+
+    /** Notes which decimal mark the cell proves for its column. A comma stays decided. */
+    void learn(String column, String cell, Set<FieldKind> kinds) {
+        if (takesNumbers(kinds) && CharMatcher.anyOf(".,").matchesAnyOf(cell)) {
+            String text = CharMatcher.whitespace().trimFrom(cell);
+            boolean fitsPoint = WITH_POINT.matcher(text).matches();
+            if (fitsPoint != WITH_COMMA.matcher(text).matches()) {
+                hasDecimalPoints.merge(column, fitsPoint, Boolean::logicalAnd);
+            }
+        }
+    }
+
+    /** Whether the cell is like {@code 1.234}, and only a later cell can show what it means. */
+    boolean isUndecided(String column, String cell, Set<FieldKind> kinds) {
+        if (mark != null || separator == ';' || hasDecimalPoints.containsKey(column) || !takesNumbers(kinds)) {
+            return false;
+        }
+        String text = CharMatcher.whitespace().trimFrom(cell);
+        return text.contains(".")
+                && WITH_POINT.matcher(text).matches()
+                && WITH_COMMA.matcher(text).matches();
+    }
+
+    /** Refuses the cells of this column that have two readings. */
+    void giveUp(String column) {
+        hasDecimalPoints.put(column, false);
+    }
+
+    private static boolean takesNumbers(Set<FieldKind> kinds) {
+        return !kinds.contains(FieldKind.TEXT)
+                && (kinds.contains(FieldKind.NUMBER) || kinds.contains(FieldKind.INTEGER));
     }
 
     /**
@@ -66,18 +99,16 @@ record CsvCells(@Nullable DecimalMark mark, char separator, Set<String> columnsW
 
     private Optional<JsonNode> number(String column, String text, Set<FieldKind> kinds) {
         boolean takesFractions = kinds.contains(FieldKind.NUMBER);
-        if (!takesFractions && !kinds.contains(FieldKind.INTEGER)) {
+        if (!takesNumbers(kinds)) {
             return Optional.empty();
         }
         Optional<String> point = mark == DecimalMark.comma ? Optional.empty() : plain(WITH_POINT, text);
         Optional<String> comma = mark == DecimalMark.point ? Optional.empty() : plain(WITH_COMMA, text);
-        if (point.isEmpty() && comma.isPresent()) {
-            columnsWithComma.add(column);
-        }
+        learn(column, text, kinds);
         if (point.isPresent()
                 && comma.isPresent()
                 && !point.equals(comma)
-                && (separator == ';' || text.contains(",") || columnsWithComma.contains(column))) {
+                && (separator == ';' || text.contains(",") || !hasDecimalPoints.getOrDefault(column, true))) {
             throw new IllegalArgumentException("give --decimal-mark point or comma: '" + text + "' in column '" + column
                     + "' can be " + point.get() + " or " + comma.get());
         }

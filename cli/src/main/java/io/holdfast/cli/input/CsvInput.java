@@ -10,6 +10,8 @@ import io.holdfast.node.schema.format.FieldKind;
 import io.holdfast.text.TextEncoding;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,8 @@ public final class CsvInput implements RecordInput {
     private static final CharMatcher SEPARATORS = CharMatcher.anyOf(CsvRows.USUAL_SEPARATORS);
 
     private static final int PREVIEW_ROWS = 20;
+    /** How far the input is read to find the decimal mark of a column. */
+    private static final int AHEAD_BYTES = 1_000_000;
 
     private final CsvRows rows;
     private final Consumer<String> warn;
@@ -43,6 +47,12 @@ public final class CsvInput implements RecordInput {
     private final List<String> fields;
 
     private final List<Set<FieldKind>> kinds;
+
+    private final Deque<Row> ahead = new ArrayDeque<>();
+    private long aheadBytes;
+    private boolean hasEnded;
+    /** Why the input has ended early. It is thrown after the rows before it. */
+    private @Nullable IOException failure;
 
     private boolean hasWarned;
 
@@ -157,12 +167,57 @@ public final class CsvInput implements RecordInput {
 
     @Override
     public @Nullable Entry next() throws IOException {
-        Row row = rows.next();
-        if (row == null) {
+        if (ahead.isEmpty() && !readAhead()) {
+            if (failure != null) {
+                throw failure;
+            }
             return null;
         }
-        long bytes = row.cells().stream().mapToLong(String::length).sum();
-        return Entry.of(row.line(), bytes, () -> isBlank(row.cells()) ? List.of() : List.of(record(decoded(row))));
+        Row row = ahead.remove();
+        aheadBytes -= bytes(row);
+        if (row.cells().size() == names.size()) {
+            IntStream.range(0, names.size())
+                    .forEach(i -> findDecimalMark(i, row.cells().get(i)));
+        }
+        return Entry.of(row.line(), bytes(row), () -> isBlank(row.cells()) ? List.of() : List.of(record(decoded(row))));
+    }
+
+    private void findDecimalMark(int column, String cell) {
+        String name = names.get(column);
+        while (typed.isUndecided(name, cell, kinds.get(column))) {
+            if (aheadBytes >= AHEAD_BYTES || failure != null) {
+                typed.giveUp(name);
+            } else if (!readAhead() && failure == null) {
+                return;
+            }
+        }
+    }
+
+    /** False at the end of the input. */
+    private boolean readAhead() {
+        Row row = null;
+        try {
+            row = hasEnded ? null : rows.next();
+        } catch (IOException e) {
+            failure = e;
+        }
+        if (row == null) {
+            hasEnded = true;
+            return false;
+        }
+        ahead.add(row);
+        aheadBytes += bytes(row);
+        if (to.encoders().value() != null && row.cells().size() == names.size()) {
+            for (int i = 0; i < names.size(); i++) {
+                typed.learn(names.get(i), new String(row.cells().get(i).getBytes(ISO_8859_1), UTF_8), kinds.get(i));
+            }
+        }
+        return true;
+    }
+
+    /** With the separators, so that no row is empty. */
+    private static long bytes(Row row) {
+        return row.cells().stream().mapToLong(cell -> cell.length() + 1L).sum();
     }
 
     private static boolean isBlank(List<String> cells) {
