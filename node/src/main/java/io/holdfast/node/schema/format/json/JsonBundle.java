@@ -7,9 +7,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.BooleanNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A schema and its references as one document of draft 2020-12, with only constraints and defaults. Each {@code $ref}
@@ -38,12 +35,5 @@ record JsonBundle(JsonNode document, JsonNode root, IdentityHashMap<JsonNode, Js
                     .forEach(all::add);
         }
         return all;
-    }
-
-    /** For a schema that can refer to the parts of this document. */
-    JsonValidator validator(JsonNode schema) {
-        ObjectNode whole = JsonNodeFactory.instance.objectNode().set("$defs", document.get("$defs"));
-        whole.putArray("allOf").add(schema.isMissingNode() ? BooleanNode.TRUE : schema);
-        return new JsonValidator(whole);
     }
 }

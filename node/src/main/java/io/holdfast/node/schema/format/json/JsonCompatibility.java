@@ -2,7 +2,6 @@ package io.holdfast.node.schema.format.json;
 
 import com.google.common.collect.Sets;
 import io.holdfast.node.schema.format.Incompatibility;
-import io.holdfast.node.schema.format.SchemaWalk;
 import io.holdfast.node.schema.format.TypeComparison;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,12 +36,12 @@ final class JsonCompatibility {
     /** Whether the schemas that are compared are only parts of those for their value. */
     private boolean isInParts;
 
-    private JsonCompatibility(JsonOverlaps overlaps) {
-        this.overlaps = overlaps;
+    private JsonCompatibility(JsonBundle reader) {
+        overlaps = new JsonOverlaps(reader, values, this::target, this::isSame);
     }
 
     static List<Incompatibility> problems(JsonBundle reader, JsonBundle writer) {
-        JsonCompatibility rules = new JsonCompatibility(new JsonOverlaps(reader, writer));
+        JsonCompatibility rules = new JsonCompatibility(reader);
         rules.targets.putAll(reader.targets());
         rules.targets.putAll(writer.targets());
         return rules.comparison.problems(reader.root(), writer.root());
@@ -63,10 +62,11 @@ final class JsonCompatibility {
         isInParts = !isWhole;
         if (isWhole && comparison.problemCount() == problemsBefore) {
             overlaps.find(reader, writer)
-                    .ifPresent(value -> comparison.report(
+                    .ifPresent(overlap -> comparison.report(
                             "",
-                            "the reader's oneOf refuses the writer's value " + SchemaWalk.shortened(value)
-                                    + ", which matches several branches"));
+                            "the reader's oneOf refuses a value that matches several branches: give branches "
+                                    + (overlap.first() + 1) + " and " + (overlap.second() + 1)
+                                    + " different types, or a required property with different constants"));
         }
     }
 

@@ -42,20 +42,10 @@ final class JsonValidator {
         }
     }
 
-    /** The steps and the time that some checks have together. One thread. */
-    record Budget(SchemaWalk walk, JsonPatterns patterns) {
-        Budget() {
-            this(new SchemaWalk("the check of the record"), new JsonPatterns());
-        }
-    }
-
-    void validate(JsonNode record) {
-        validate(record, new Budget());
-    }
-
-    private synchronized void validate(JsonNode record, Budget budget) {
-        patterns = budget.patterns;
-        ExecutionContext run = new LimitedRun(schema.createExecutionContext(), budget.walk);
+    synchronized void validate(JsonNode record) {
+        patterns = new JsonPatterns();
+        ExecutionContext run =
+                new LimitedRun(schema.createExecutionContext(), new SchemaWalk("the check of the record"));
         try {
             schema.validate(run, record);
         } catch (com.networknt.schema.SchemaException e) {
@@ -67,16 +57,6 @@ final class JsonValidator {
                     .map(JsonValidator::describe)
                     .distinct()
                     .collect(Collectors.joining("; ")));
-        }
-    }
-
-    /** False also if the check exceeds a limit. */
-    boolean accepts(JsonNode value, Budget budget) {
-        try {
-            validate(value, budget);
-            return true;
-        } catch (SchemaException e) {
-            return false;
         }
     }
 

@@ -124,7 +124,7 @@ final class JsonValueRules {
         }
     }
 
-    private Set<String> enumValues(JsonNode schema) {
+    Set<String> enumValues(JsonNode schema) {
         return enums.computeIfAbsent(
                 schema,
                 unused -> schema.get("enum")

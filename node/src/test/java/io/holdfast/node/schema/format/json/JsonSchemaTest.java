@@ -99,27 +99,39 @@ class JsonSchemaTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            {'anyOf':[{'type':'integer'},{'type':'number'}]} | {'oneOf':[{'type':'integer'},{'type':'number'}]} | value 0,
-            {'type':'integer'} | {'oneOf':[{'type':'integer'},{'type':'number'}]} | value 0,
-            {'oneOf':[{'maxLength':2,'type':'string'}]} | {'oneOf':[{'maxLength':2},{'minLength':2}]} | value "aa",
-            {'oneOf':[{'enum':[1]},{'enum':[2]}]} | {'oneOf':[{'enum':[1,2]},{'enum':[2]}]} | value 2,
-            {'items':{'const':1}} | {'items':{'anyOf':[false,{'oneOf':[{'const':1},{'minimum':1}]}]}} | value 1,
-            {'type':'object','required':['a']} | {'oneOf':[{'required':['a']},{'type':'object'}]} | value {"a":null},
+            {'anyOf':[{'type':'integer'},{'type':'number'}]} | {'oneOf':[{'type':'integer'},{'type':'number'}]} | branches 1 and 2
+            {'type':'integer'} | {'oneOf':[{'type':'integer'},{'type':'number'}]} | branches 1 and 2
+            {'oneOf':[{'maxLength':2,'type':'string'}]} | {'oneOf':[{'maxLength':2},{'minLength':2}]} | branches 1 and 2
+            {'oneOf':[{'enum':[1]},{'enum':[2]}]} | {'oneOf':[{'enum':[1,2]},{'enum':[2]}]} | branches 1 and 2
+            {'items':{'const':1}} | {'items':{'anyOf':[false,{'oneOf':[{'const':1},{'minimum':1}]}]}} | branches 1 and 2
+            {'type':'object','required':['a']} | {'oneOf':[{'required':['a']},{'type':'object'}]} | branches 1 and 2
+            {'type':'string','pattern':'^x[0-9]y$'} | {'oneOf':[{'type':'string','pattern':'^x[0-9]y$'},{'pattern':'7','type':'string'}]} | branches 1 and 2
+            {'type':'object','required':['a']} | {'oneOf':[{'type':'object','required':['a']},{'type':'object','required':['b']}]} | branches 1 and 2
             {'patternProperties':{'^ab':true},'additionalProperties':false} | {'patternProperties':{'^a':{'type':'null'}}} | open content
             """)
-    void shouldFindAValueThatOverlappingPartsRefuse(String writer, String reader, String reason) {
+    void shouldRefuseOverlappingParts(String writer, String reader, String reason) {
         assertThat(parse(reader).problemsReading(parse(writer)))
                 .singleElement()
                 .satisfies(problem -> assertThat(problem.reason()).contains(reason));
     }
 
-    @Test
-    void shouldAcceptANewBranchForOtherObjects() {
-        String sale = "{'type':'object','required':['price']}";
-
-        assertThat(parse("{'oneOf':[" + sale + ",{'type':'object','required':['reason']}]}")
-                        .problemsReading(parse("{'oneOf':[" + sale + "]}")))
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'type':'object','required':['k'],'properties':{'k':{'const':1}}} | {'type':'object','properties':{'k':{'const':2}}}
+            {'type':'object','properties':{'a':{}},'additionalProperties':false} | {'type':'object','required':['b']}
+            {'type':'object','required':['a']},{'type':'object','required':['b']} | {'type':'null'}
+            {'allOf':[{'type':'string'},{'minLength':1}]} | {'anyOf':[{'type':'null'},{'enum':[1]}]}
+            """)
+    void shouldAcceptANewBranchForOtherValues(String old, String added) {
+        assertThat(parse("{'oneOf':[" + added + "," + old + "]}").problemsReading(parse("{'oneOf':[" + old + "]}")))
                 .isEmpty();
+    }
+
+    @Test
+    void shouldAcceptAChangeBesideAnUnchangedOneOf() {
+        String schema = "{'properties':{'n':{'type':'number'}},'oneOf':[{'required':['a']},{'required':['b']}]}";
+
+        narrows(schema, schema.replace("number", "integer"), "n", "type integer");
     }
 
     @Test
@@ -248,7 +260,7 @@ class JsonSchemaTest {
 
     @Test
     @Timeout(60)
-    void shouldLimitTheWorkOfAllExamplesTogether() {
+    void shouldLimitTheWorkForAllBranchesTogether() {
         String numbers = IntStream.range(0, 2000).mapToObj(Integer::toString).collect(Collectors.joining(","));
         ParsedSchema reader = parse("{'oneOf':[{'type':'string'},{'enum':[" + numbers + "]}]}");
 
