@@ -87,6 +87,25 @@ class SingleNodeRepairIT {
     }
 
     @Test
+    void shouldSetAsideTheRecordsThatNoCheckpointHas() throws IOException {
+        cluster.restart(1);
+        client.topics().create("young", 1, 1);
+        send(client, "young");
+        cluster.stop(1);
+        Path segment =
+                NodeFiles.last(NodeFiles.last(data.resolve("partitions"), "*").resolve("log-0"), "*.batches");
+        byte[] before = Files.readAllBytes(segment);
+        Path log = NodeFiles.last(data.resolve("state"), "*.log");
+        FileDamage.ZEROED.apply(log);
+
+        repair(log.getFileName().toString());
+
+        assertThat(NodeFiles.last(data, "set-aside-*").resolve(data.relativize(segment)))
+                .hasBinaryContent(before);
+        cluster.passed();
+    }
+
+    @Test
     void shouldLoseNothingWithTheNameOfTheFormat() throws IOException {
         cluster.kill(1);
         Path format = NodeFiles.last(data, "format-*");

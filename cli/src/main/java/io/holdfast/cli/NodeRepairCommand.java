@@ -83,7 +83,8 @@ final class NodeRepairCommand implements Callable<Integer> {
             case RECOVER_METADATA -> List.of("- All other partitions keep their records.", WITH_OTHERS);
             case RECOVER_ALL ->
                 List.of(
-                        "- Each partition continues from its last readable checkpoint and its Raft log. Records that neither has are lost.",
+                        "- Each partition continues from its last readable checkpoint and its Raft log. Records that neither has leave the topic.",
+                        "- The files that can have such records are copied to the folder with the old files.",
                         "- Each partition skips 1,000,000,000 offsets, so that no new record gets the offset of a lost one.",
                         "- A partition whose checkpoint no longer fits its files stays closed, and holdfast doctor names it.",
                         WITH_OTHERS);

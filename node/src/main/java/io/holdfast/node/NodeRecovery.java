@@ -5,6 +5,7 @@ import io.holdfast.consensus.metadata.Engines;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.RecoveredMetadata;
 import io.holdfast.consensus.metadata.StoredMetadata;
+import io.holdfast.consensus.partition.LaterSegments;
 import io.holdfast.consensus.raft.ClusterIds;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.Formation;
@@ -191,6 +192,19 @@ public final class NodeRecovery implements Closeable {
             }
         }
         store(row);
+    }
+
+    /** Copies the segments that the next start may cut to the same place in another folder. */
+    void copyLaterSegments(Path aside) throws IOException {
+        for (TopicRow topic : readable().image().topicsIncludingDeleted().values()) {
+            for (int p = 0; p < topic.getAssignmentsCount(); p++) {
+                LaterSegments.copy(
+                        tables,
+                        MetadataImage.group(topic, p),
+                        data.resolve(DataFolders.PARTITIONS),
+                        aside.resolve(DataFolders.PARTITIONS));
+            }
+        }
     }
 
     private void seal(GroupId group, PartitionAssignment partition) throws IOException {

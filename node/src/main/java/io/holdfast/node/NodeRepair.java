@@ -178,6 +178,7 @@ public final class NodeRepair implements Closeable {
 
     /** Carries out the plan. Returns the folder with the files that it has set aside, if any. */
     public Optional<Path> carryOut(Plan plan) throws IOException {
+        Path aside = data.resolve("set-aside-" + WallClock.millis());
         switch (plan.action()) {
             case RESTORE_FORMAT -> restoreFormat();
             case RECOVER_METADATA -> {
@@ -186,17 +187,18 @@ public final class NodeRepair implements Closeable {
             }
             case RECOVER_ALL -> {
                 restoreFormat();
+                recovery().copyLaterSegments(aside);
                 recovery().recoverWithPartitions();
                 tables.stopAll();
                 move(data.resolve(SALVAGED), data.resolve(REPAIRED));
-                return Optional.of(replaceTables());
+                return Optional.of(replaceTables(aside));
             }
             case FINISH -> {
-                return Optional.of(replaceTables());
+                return Optional.of(replaceTables(aside));
             }
             case REJOIN, GIVE_UP -> {
                 tables.stopAll();
-                return Optional.of(setAllAside());
+                return Optional.of(setAllAside(aside));
             }
             case NONE, LEAVE_TO_THE_CLUSTER -> {}
         }
@@ -210,14 +212,14 @@ public final class NodeRepair implements Closeable {
         }
     }
 
-    private Path replaceTables() throws IOException {
-        Path aside = setAside(List.of(DataFolders.STATE));
+    private Path replaceTables(Path aside) throws IOException {
+        setAside(List.of(DataFolders.STATE), aside);
         move(data.resolve(REPAIRED), data.resolve(DataFolders.STATE));
         return aside;
     }
 
     /** The state tables go first, because a node refuses the other folders without them. */
-    private Path setAllAside() throws IOException {
+    private Path setAllAside(Path aside) throws IOException {
         List<String> names = new ArrayList<>(List.of(
                 DataFolders.STATE,
                 REPAIRED,
@@ -226,13 +228,12 @@ public final class NodeRepair implements Closeable {
                 DataFolders.JOURNAL,
                 DataFolders.PARTITIONS));
         formatFiles(data).forEach(file -> names.add(file.getFileName().toString()));
-        Path aside = setAside(names);
+        setAside(names, aside);
         Files.deleteIfExists(data.resolve(SecondClusterGuard.FILE));
         return aside;
     }
 
-    private Path setAside(List<String> names) throws IOException {
-        Path aside = data.resolve("set-aside-" + WallClock.millis());
+    private void setAside(List<String> names, Path aside) throws IOException {
         DurableDirectory.create(aside);
         for (String name : names) {
             if (Files.exists(data.resolve(name))) {
@@ -240,7 +241,6 @@ public final class NodeRepair implements Closeable {
             }
         }
         DurableDirectory.force(aside);
-        return aside;
     }
 
     private void move(Path from, Path to) throws IOException {

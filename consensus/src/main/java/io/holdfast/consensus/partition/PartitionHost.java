@@ -332,7 +332,7 @@ public final class PartitionHost {
     }
 
     private PartitionPaths paths(GroupId group) {
-        return new PartitionPaths(folder.resolve(group.topicId() + "-" + group.partition()));
+        return PartitionPaths.in(folder, group);
     }
 
     /**

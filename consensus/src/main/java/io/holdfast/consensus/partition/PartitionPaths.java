@@ -1,5 +1,6 @@
 package io.holdfast.consensus.partition;
 
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -17,6 +18,10 @@ import java.util.stream.Stream;
 record PartitionPaths(Path root) {
     static final String FIRST_LOG_FOLDER = "log-0";
     private static final String COPY = "copy";
+
+    static PartitionPaths in(Path partitions, GroupId group) {
+        return new PartitionPaths(partitions.resolve(group.topicId() + "-" + group.partition()));
+    }
 
     static String logFolder(long index) {
         return "log-" + index;
