@@ -23,11 +23,14 @@ final class RecoveryText {
             table.row(
                     one.topic() + "/" + one.partition(),
                     one.survivor() == 0 ? "none" : "node " + one.survivor(),
-                    Objects.toString(lastOffset(one), "-"),
+                    Objects.toString(before(one.certainEndOffset()), "-")
+                            + (one.endOffset() > one.certainEndOffset()
+                                    ? " (at most " + before(one.endOffset()) + ")"
+                                    : ""),
                     Objects.toString(one.lastAppendTime(), "-"),
                     one.survivor() == 0
                             ? "everything"
-                            : isShard(one) ? "the last changes" : "offsets from " + one.endOffset(),
+                            : isShard(one) ? "the last changes" : "offsets from " + one.certainEndOffset(),
                     one.nextOffset());
         }
         table.print();
@@ -35,8 +38,8 @@ final class RecoveryText {
         Output.lines(plan.warnings());
     }
 
-    private static @Nullable Long lastOffset(RecoveryPlan.Partition partition) {
-        return partition.endOffset() == 0 ? null : partition.endOffset() - 1;
+    private static @Nullable Long before(long endOffset) {
+        return endOffset == 0 ? null : endOffset - 1;
     }
 
     /** Shards of groups, sessions and transactions have state instead of records. */
@@ -81,7 +84,8 @@ final class RecoveryText {
                         .put("topic", one.topic())
                         .put("partition", one.partition())
                         .put("survivor", one.survivor() == 0 ? null : Integer.valueOf(one.survivor()))
-                        .put("last_offset", lastOffset(one))
+                        .put("last_offset", before(one.certainEndOffset()))
+                        .put("last_offset_at_most", before(one.endOffset()))
                         .put("last_record_time", Objects.toString(one.lastAppendTime(), null))
                         .put("next_offset", one.nextOffset()));
         plan.warnings().forEach(json.putArray("warnings")::add);

@@ -79,6 +79,7 @@ public final class RecoveryAdmin {
                 lost.getPartition().getTopic(),
                 lost.getPartition().getPartition(),
                 lost.getSurvivorNode(),
+                lost.getCertainEndOffset(),
                 lost.getEndOffset(),
                 lost.hasLastAppendTime() ? CommonMessages.fromProto(lost.getLastAppendTime()) : null,
                 lost.getNextOffset());

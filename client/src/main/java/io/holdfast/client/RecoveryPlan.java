@@ -27,14 +27,16 @@ public record RecoveryPlan(
      * A partition that has lost its majority.
      *
      * @param survivor the node with the most complete replica; 0 if there is none
-     * @param endOffset the survivor has no record from this offset on
-     * @param lastAppendTime of its last record; null if it has none
+     * @param certainEndOffset the survivor has all records before this offset
+     * @param endOffset it has no record from this offset on. The writes between the two can turn out to be duplicates, or be refused
+     * @param lastAppendTime of its last record before {@code certainEndOffset}; null if there is none
      * @param nextOffset of the first new record
      */
     public record Partition(
             String topic,
             int partition,
             int survivor,
+            long certainEndOffset,
             long endOffset,
             @Nullable Instant lastAppendTime,
             long nextOffset) {}

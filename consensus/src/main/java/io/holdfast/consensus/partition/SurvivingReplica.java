@@ -40,12 +40,14 @@ public final class SurvivingReplica {
      * Where the replica ends with all entries of its Raft log, up to the first damaged one.
      *
      * @param offset too high if some of the batches or commands that are not applied yet are duplicates, or will be refused
-     * @param appendMs of the last record; 0 if there is none
+     * @param appliedOffset the records before it are certainly stored
+     * @param appendMs of the last of those records; 0 if there is none
      * @param damage why the entries end here; null if the log is whole
      */
     public record End(
             EntryId entry,
             long offset,
+            long appliedOffset,
             long appendMs,
             @Nullable String damage) {}
 
@@ -64,7 +66,8 @@ public final class SurvivingReplica {
         return new End(
                 read.last().index() < 0 ? EntryId.NONE : read.last(),
                 rest.endOffset,
-                rest.lastMs != 0 ? rest.lastMs : lastAppendMs(appliedOffset),
+                appliedOffset,
+                lastAppendMs(appliedOffset),
                 read.damage());
     }
 
@@ -213,7 +216,6 @@ public final class SurvivingReplica {
     /** Adds up the records of entries without applying them. */
     private static final class Appends implements EntryLog.Visitor {
         private long endOffset;
-        private long lastMs;
 
         Appends(long endOffset) {
             this.endOffset = endOffset;
@@ -226,7 +228,6 @@ public final class SurvivingReplica {
             for (BatchHeader batch : command.getAppend().getBatchesList()) {
                 if (!batch.hasScheduled()) {
                     endOffset += (long) batch.getGapBefore() + batch.getRecordCount();
-                    lastMs = command.getNowMs();
                 }
             }
             MirrorCopy copy = command.getAppend().getMirror();

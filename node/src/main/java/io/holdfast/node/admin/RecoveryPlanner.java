@@ -229,7 +229,8 @@ final class RecoveryPlanner {
         LostPartition.Builder shown = plan.addPartitionsBuilder().setPartition(MetadataImage.topicPartition(topic, p));
         if (best != null) {
             shown.setSurvivorNode(best.getSurvivor().getNodeId())
-                    .setEndOffset(best.getSurvivor().getEndOffset());
+                    .setEndOffset(best.getSurvivor().getEndOffset())
+                    .setCertainEndOffset(best.getAppliedOffset());
             if (best.getLastAppendMs() != 0) {
                 shown.setLastAppendTime(Timestamps.fromMillis(best.getLastAppendMs()));
             }

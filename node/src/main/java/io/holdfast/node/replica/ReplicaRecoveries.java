@@ -87,6 +87,7 @@ public final class ReplicaRecoveries {
                     .setPartition(PartitionName.newBuilder()
                             .setTopicId(group.topicId())
                             .setPartition(group.partition()))
+                    .setAppliedOffset(end.appliedOffset())
                     .setLastAppendMs(end.appendMs())
                     .setKnowsLeader(handle.leaderNode() != 0)
                     .setIsSealed(replicas.recoverySeals().containsKey(group))
@@ -129,7 +130,11 @@ public final class ReplicaRecoveries {
         }
         // The log of a working group changes while it is read.
         return new SurvivingReplica.End(
-                replica.group().logEnd(), replica.highWatermark(), 0, isWorking ? null : "its files cannot be read");
+                replica.group().logEnd(),
+                replica.highWatermark(),
+                replica.highWatermark(),
+                0,
+                isWorking ? null : "its files cannot be read");
     }
 
     /** @param damage that is known to stop the replica; null if there is none */
