@@ -92,6 +92,9 @@ cluster:
   # If a node does not answer for this time, the cluster copies its replicas to other nodes, if there are any that can take
   # them. A shorter time causes copies for nodes that would have returned.
   node-dead-after: 5m
+  # When all nodes have run a new version for this time, the cluster raises its feature level, as holdfast cluster upgrade does.
+  # After that, the previous version does not start. 0s: only that command raises the level. Use the same value on all nodes.
+  upgrade-after: 168h
   # Bytes per second that this node sends to nodes that copy replicas from it. Nodes copy replicas when nodes are added,
   # drained or replaced, or have lost their data. The default is half of a network of 1 Gbit/s.
   copy-rate: 64MiB

@@ -52,7 +52,7 @@ function nodes(cluster) {
     found.push({
       isBad: false,
       text: `The feature level can be raised from ${cluster.featureLevel} to ${cluster.highestFeatureLevel}.`,
-      advice: 'The command holdfast cluster upgrade enables the new features. After that, you cannot go back to the previous version.',
+      advice: 'The command holdfast cluster upgrade enables the new features. The cluster does that by itself after cluster.upgrade-after. Then you cannot go back to the previous version.',
     });
   }
   for (const { node, reachable, notReady, state, arriving, leaving } of cluster.nodes) {

@@ -211,7 +211,7 @@ final class ClusterExamination {
             findings.warning(
                     "the feature level can be raised from " + cluster.featureLevel() + " to "
                             + cluster.highestFeatureLevel(),
-                    "holdfast cluster upgrade enables the new features; after that, you cannot go back to the previous version");
+                    "holdfast cluster upgrade enables the new features, and the cluster does that by itself after cluster.upgrade-after; then you cannot go back to the previous version");
         }
     }
 

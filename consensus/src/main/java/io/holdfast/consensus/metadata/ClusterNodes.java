@@ -21,17 +21,19 @@ import java.util.TreeMap;
  * @param states of nodes that are not active, by node id
  * @param removed the latest removed nodes, oldest first
  * @param featureLevel see {@link FeatureLevel}; 0 before the first node registers
+ * @param raisableSinceMs since when all nodes support a higher level; 0 if they do not
  */
 public record ClusterNodes(
         NavigableMap<Integer, NodeRow> rows,
         NavigableMap<Integer, NodeStateRow> states,
         List<RemovedNodeRow> removed,
-        int featureLevel)
+        int featureLevel,
+        long raisableSinceMs)
         implements MetadataSection {
     private static final int REMOVED_KEPT = 1_000;
 
     public static final ClusterNodes EMPTY =
-            new ClusterNodes(Collections.emptyNavigableMap(), Collections.emptyNavigableMap(), List.of(), 0);
+            new ClusterNodes(Collections.emptyNavigableMap(), Collections.emptyNavigableMap(), List.of(), 0, 0);
 
     static ClusterNodes of(MetadataImageRow snapshot) {
         NodesSection section = snapshot.getNodes();
@@ -39,7 +41,12 @@ public record ClusterNodes(
         section.getNodesList().forEach(row -> byId.put(row.getNodeId(), row));
         NavigableMap<Integer, NodeStateRow> statesById = new TreeMap<>();
         section.getStatesList().forEach(row -> statesById.put(row.getNodeId(), row));
-        return new ClusterNodes(byId, statesById, List.copyOf(section.getRemovedList()), section.getFeatureLevel());
+        return new ClusterNodes(
+                byId,
+                statesById,
+                List.copyOf(section.getRemovedList()),
+                section.getFeatureLevel(),
+                section.getRaisableSinceMs());
     }
 
     @Override
@@ -48,7 +55,8 @@ public record ClusterNodes(
                 .addAllNodes(rows.values())
                 .addAllStates(states.values())
                 .addAllRemoved(removed)
-                .setFeatureLevel(featureLevel);
+                .setFeatureLevel(featureLevel)
+                .setRaisableSinceMs(raisableSinceMs);
     }
 
     /** The state that operators have set for a node; active by default. */
@@ -84,11 +92,19 @@ public record ClusterNodes(
     ClusterNodes with(NodeRow node) {
         NavigableMap<Integer, NodeRow> changed = new TreeMap<>(rows);
         changed.put(node.getNodeId(), node);
-        return new ClusterNodes(changed, states, removed, featureLevel);
+        return new ClusterNodes(changed, states, removed, featureLevel, raisableSinceMs);
     }
 
     ClusterNodes withFeatureLevel(int level) {
-        return new ClusterNodes(rows, states, removed, level);
+        return new ClusterNodes(rows, states, removed, level, 0);
+    }
+
+    /** Begins or ends the time in which the level can be raised. It is 0 while a node below level 6 is a member, so all replicas agree. */
+    ClusterNodes asOf(long nowMs) {
+        boolean isRaisable = FeatureLevel.common(rows.values()) > Math.max(featureLevel, FeatureLevel.FIFTH);
+        return isRaisable == (raisableSinceMs != 0)
+                ? this
+                : new ClusterNodes(rows, states, removed, featureLevel, isRaisable ? nowMs : 0);
     }
 
     ClusterNodes with(NodeStateRow state) {
@@ -98,7 +114,7 @@ public record ClusterNodes(
         } else {
             changed.put(state.getNodeId(), state);
         }
-        return new ClusterNodes(rows, changed, removed, featureLevel);
+        return new ClusterNodes(rows, changed, removed, featureLevel, raisableSinceMs);
     }
 
     ClusterNodes without(NodeRow node, long nowMs) {
@@ -106,7 +122,7 @@ public record ClusterNodes(
         fewer.remove(node.getNodeId());
         NavigableMap<Integer, NodeStateRow> fewerStates = new TreeMap<>(states);
         fewerStates.remove(node.getNodeId());
-        return new ClusterNodes(fewer, fewerStates, removed, featureLevel).withRemoved(node, nowMs);
+        return new ClusterNodes(fewer, fewerStates, removed, featureLevel, raisableSinceMs).withRemoved(node, nowMs);
     }
 
     /** Refuses this incarnation from now on. */
@@ -118,6 +134,6 @@ public record ClusterNodes(
                 .setIncarnation(node.getIncarnation())
                 .setRemovedMs(nowMs)
                 .build());
-        return new ClusterNodes(rows, states, List.copyOf(more), featureLevel);
+        return new ClusterNodes(rows, states, List.copyOf(more), featureLevel, raisableSinceMs);
     }
 }

@@ -85,7 +85,7 @@ final class NodeCommands {
                             + node.getVersion());
         }
         if (!image.nodes().isEmpty()) {
-            return image.with(context.index(), nodes.with(node));
+            return image.with(context.index(), nodes.with(node).asOf(context.nowMs()));
         }
         // A new cluster can use the highest level, because it has no nodes with older versions.
         return image.formedAt(context.nowMs())
@@ -142,7 +142,7 @@ final class NodeCommands {
             return image;
         }
         context.events().add("node " + nodeId + " has no replicas any more and was removed");
-        return image.with(context.index(), nodes.without(node, context.nowMs()));
+        return image.with(context.index(), nodes.without(node, context.nowMs()).asOf(context.nowMs()));
     }
 
     private MetadataImage change(ChangeReplicasCommand command) {

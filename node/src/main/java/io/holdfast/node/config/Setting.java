@@ -43,6 +43,7 @@ public enum Setting {
     CLUSTER_INITIAL_NODES("cluster.initial-nodes", "1@127.0.0.1:7403"),
     CLUSTER_FORM_AFTER("cluster.form-after", "10s"),
     CLUSTER_NODE_DEAD_AFTER("cluster.node-dead-after", "5m"),
+    CLUSTER_UPGRADE_AFTER("cluster.upgrade-after", "168h"),
     CLUSTER_COPY_RATE("cluster.copy-rate", "64MiB"),
     RAFT_ELECTION_TIMEOUT_MIN("raft.election-timeout-min", "1500ms"),
     RAFT_ELECTION_TIMEOUT_MAX("raft.election-timeout-max", "2500ms"),

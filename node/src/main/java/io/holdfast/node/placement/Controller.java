@@ -12,6 +12,8 @@ import io.holdfast.internal.v1.ReplicaChange;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.metadata.MetadataVoters;
+import io.holdfast.node.upgrade.LevelRaise;
+import io.holdfast.record.WallClock;
 import io.holdfast.v1.NodeState;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains the cluster: decides which nodes vote in the metadata group, which nodes have which replicas, and when a node can be removed.
+ * Maintains the cluster: decides which nodes vote in the metadata group, which nodes have which replicas, when a node can be removed, and when an upgrade ends.
  * It is active only on the node that leads the metadata group. Its decisions are metadata commands, so another node can continue at any
  * time. Only the times since when nodes do not answer, and the replicas that nodes have given away, are in memory; a new leader begins
  * without them. One thread.
@@ -48,6 +51,7 @@ public final class Controller {
     private final ClusterState state;
     private final NodeRow self;
     private final Duration giveUpAfter;
+    private final Duration upgradeAfter;
     private final LongSupplier nanoClock;
     private final Map<Integer, Long> downSince = new HashMap<>();
     private final Map<GroupId, Long> damagedSince = new HashMap<>();
@@ -60,6 +64,7 @@ public final class Controller {
 
     /**
      * @param giveUpAfter how long a node may not answer before its replicas are replaced
+     * @param upgradeAfter see {@link LevelRaise}
      * @param nanoClock like {@link System#nanoTime}
      */
     Controller(
@@ -69,6 +74,7 @@ public final class Controller {
             ClusterState state,
             NodeRow self,
             Duration giveUpAfter,
+            Duration upgradeAfter,
             LongSupplier nanoClock) {
         this.metadata = metadata;
         this.client = client;
@@ -76,6 +82,7 @@ public final class Controller {
         this.state = state;
         this.self = self;
         this.giveUpAfter = giveUpAfter;
+        this.upgradeAfter = upgradeAfter;
         this.nanoClock = nanoClock;
         this.plannedAt = nanoClock.getAsLong();
     }
@@ -104,7 +111,10 @@ public final class Controller {
         members.keepMetadata(metadata.group(), voters, () -> metadata.nudge(self));
         if (!submitting && nanoClock.getAsLong() - plannedAt > PLAN_NANOS) {
             plannedAt = nanoClock.getAsLong();
-            if (!change(image)) {
+            Optional<MetadataCommand> raise = LevelRaise.due(image, upgradeAfter, WallClock.millis());
+            if (raise.isPresent()) {
+                submit(raise.get());
+            } else if (!change(image)) {
                 remove(image);
             }
         }

@@ -93,8 +93,15 @@ public final class ReplicaReconciler implements Closeable {
         this.metadataReplica = replica;
         this.metadata = metadata;
         this.members = new MemberChanges(MetadataImage.peer(self), metadata, state, deleters);
-        this.controller =
-                new Controller(replica, metadata, members, state, self, config.nodeDeadAfter(), System::nanoTime);
+        this.controller = new Controller(
+                replica,
+                metadata,
+                members,
+                state,
+                self,
+                config.nodeDeadAfter(),
+                config.upgradeAfter(),
+                System::nanoTime);
         this.state = state;
         this.config = config;
         this.openers = openers;

@@ -87,7 +87,7 @@ class MetadataVotersTest {
                             .setRaftAddress("h" + id)
                             .build());
         }
-        return MetadataImage.EMPTY.with(nodes, new ClusterNodes(rows, new TreeMap<>(), List.of(), 1));
+        return MetadataImage.EMPTY.with(nodes, new ClusterNodes(rows, new TreeMap<>(), List.of(), 1, 0));
     }
 
     private static Peer peer(int id) {

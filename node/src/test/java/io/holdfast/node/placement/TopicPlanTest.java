@@ -142,7 +142,7 @@ class TopicPlanTest {
                     id,
                     NodeRow.newBuilder().setNodeId(id).setIncarnation("i" + id).build());
         }
-        ClusterNodes cluster = new ClusterNodes(rows, new TreeMap<>(), List.of(), 1);
+        ClusterNodes cluster = new ClusterNodes(rows, new TreeMap<>(), List.of(), 1, 0);
         return MetadataImage.EMPTY.with(nodes, cluster);
     }
 
