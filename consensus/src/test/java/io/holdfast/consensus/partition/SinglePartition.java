@@ -43,7 +43,7 @@ public final class SinglePartition implements Closeable {
         }
     };
 
-    private static final ObjectCache.Store NO_TIER = () -> {
+    static final ObjectCache.Store NO_TIER = () -> {
         throw new IOException("there is no tier");
     };
     private static final CheckpointSource NO_SOURCE = (node, request, part) -> {
