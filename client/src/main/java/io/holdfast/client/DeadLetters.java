@@ -180,8 +180,12 @@ public final class DeadLetters {
         RedriveCounts counts = RedriveCounts.NONE;
         do {
             long begun = System.nanoTime();
-            RedrivePlannedDeadLettersResponse page =
-                    call(service -> service.redrivePlannedDeadLetters(request.build()));
+            RedrivePlannedDeadLettersResponse page;
+            try {
+                page = call(service -> service.redrivePlannedDeadLetters(request.build()));
+            } catch (HoldfastException e) {
+                throw request.getPageToken().isEmpty() ? e : e.afterFirstSteps();
+            }
             counts = counts.plus(DeadLetterMessages.fromProto(page.getCounts(), page.getError()));
             request.setPageToken(page.getNextPageToken());
             long nanos = TimeUnit.SECONDS.toNanos(page.getCounts().getRedriven()) / lettersPerSecond;

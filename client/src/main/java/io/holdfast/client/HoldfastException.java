@@ -41,6 +41,18 @@ public final class HoldfastException extends RuntimeException {
         return new HoldfastException(reason, WriteOutcome.NOT_APPLIED, message);
     }
 
+    /** For a wait that an interrupt has ended while a write was under way. */
+    static HoldfastException interruptedInDoubt() {
+        return new HoldfastException(
+                ErrorReason.UNAVAILABLE, WriteOutcome.UNKNOWN, "check whether it took effect: the wait was interrupted");
+    }
+
+    /** The same failure of an operation with several calls, of which an earlier one has taken effect. */
+    HoldfastException afterFirstSteps() {
+        return new HoldfastException(
+                reason, WriteOutcome.UNKNOWN, getMessage() + "; earlier steps have taken effect", retryAfter, details);
+    }
+
     /** The same failure after an earlier attempt with an unknown outcome, which may have taken effect. */
     HoldfastException afterUnknown() {
         return outcome == WriteOutcome.UNKNOWN

@@ -57,7 +57,7 @@ final class MessageSender {
     /** Waits for memory, at most for this time. */
     synchronized CompletableFuture<Optional<RecordPosition>> send(Record record, Duration wait) {
         long bytes = record.getSerializedSize() + OVERHEAD_BYTES * (1L + record.getHeadersCount());
-        if (!await(() -> closed || heldBytes == 0 || heldBytes + bytes <= bytesMax, wait)) {
+        if (!awaitRoomFor(bytes, wait)) {
             throw HoldfastException.notApplied(
                     ErrorReason.OVERLOADED,
                     "publish more slowly: " + heldBytes + " bytes of earlier messages still wait for the cluster");
@@ -78,6 +78,14 @@ final class MessageSender {
             notifyAll();
         }
         return message.result;
+    }
+
+    private boolean awaitRoomFor(long bytes, Duration wait) {
+        try {
+            return await(() -> closed || heldBytes == 0 || heldBytes + bytes <= bytesMax, wait);
+        } catch (HoldfastException interrupted) {
+            throw HoldfastException.notApplied(ErrorReason.UNAVAILABLE, "interrupted"); // the message is not queued
+        }
     }
 
     private void run() {
@@ -231,7 +239,7 @@ final class MessageSender {
                 TimeUnit.NANOSECONDS.timedWait(this, left);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw HoldfastException.notApplied(ErrorReason.UNAVAILABLE, "interrupted");
+                throw HoldfastException.interruptedInDoubt();
             }
         }
         return true;

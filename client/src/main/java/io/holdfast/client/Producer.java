@@ -356,7 +356,7 @@ public final class Producer implements AutoCloseable {
             throw new IllegalStateException("nothing completes these with a failure", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw HoldfastException.notApplied(ErrorReason.UNAVAILABLE, "interrupted");
+            throw HoldfastException.interruptedInDoubt();
         }
     }
 

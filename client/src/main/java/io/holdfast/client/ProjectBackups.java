@@ -57,8 +57,17 @@ public final class ProjectBackups {
                 .setEntry(parse(TopicEntry.parser(), entry))
                 .build();
         calls.repeat(TopicServiceGrpc::newBlockingStub, service -> service.updateTopic(request));
-        if (request.getEntry().getDeleted()
-                && !new QueueGroupAdmin(calls).list(topic, true).isEmpty()) {
+        try {
+            if (request.getEntry().getDeleted()) {
+                leaveToGroups(topic);
+            }
+        } catch (HoldfastException e) {
+            throw e.afterFirstSteps();
+        }
+    }
+
+    private void leaveToGroups(String topic) {
+        if (!new QueueGroupAdmin(calls).list(topic, true).isEmpty()) {
             DeleteTopicRequest leave = DeleteTopicRequest.newBuilder()
                     .setName(topic)
                     .setKeepForGroups(true)

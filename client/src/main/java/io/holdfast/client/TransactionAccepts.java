@@ -41,7 +41,7 @@ record TransactionAccepts(UnaryCalls calls) {
             if (lasting.isPresent() || System.nanoTime() - deadline > 0) {
                 throw lasting.orElse(refusals.get(0));
             }
-            UnaryCalls.pause();
+            UnaryCalls.pause(true); // the transaction may have some of the records
         }
     }
 }

@@ -100,6 +100,8 @@ final class UnaryCalls {
             } catch (RejectedExecutionException e) { // the threads of a closed client have ended
                 HoldfastException end = OpenParts.closed();
                 throw maybeDone ? end.afterUnknown() : end;
+            } catch (HoldfastException e) {
+                throw maybeDone ? e.afterUnknown() : e;
             } catch (StatusRuntimeException e) {
                 if (e.getStatus().getCode() == io.grpc.Status.Code.UNIMPLEMENTED) {
                     throw maybeDone ? tooOld(address, e).afterUnknown() : tooOld(address, e);
@@ -121,7 +123,7 @@ final class UnaryCalls {
                 refusal = isRefusal(e) ? failure : refusal;
                 better = null;
                 connections.retryNow(preferredOf(addresses));
-                pause();
+                pause(maybeDone);
             }
         }
     }
@@ -205,13 +207,20 @@ final class UnaryCalls {
         preferred.incrementAndGet();
     }
 
-    /** Waits before the next attempt. */
+    /** Waits before the next attempt of a call that has changed nothing. */
     static void pause() {
+        pause(false);
+    }
+
+    /** @param maybeDone whether an earlier attempt may have been carried out */
+    static void pause(boolean maybeDone) {
         try {
             Thread.sleep(RETRY_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw HoldfastException.notApplied(ErrorReason.UNAVAILABLE, "interrupted");
+            throw maybeDone
+                    ? HoldfastException.interruptedInDoubt()
+                    : HoldfastException.notApplied(ErrorReason.UNAVAILABLE, "interrupted");
         }
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.holdfast.v1.BatchStored;
+import io.holdfast.v1.ConsumerGroupServiceGrpc;
+import io.holdfast.v1.HeartbeatRequest;
 import io.holdfast.v1.PublishStreamResponse;
 import java.io.IOException;
 import java.time.Duration;
@@ -121,6 +123,38 @@ class TimeoutsTest {
         client.close(SHORT);
 
         assertThatThrownBy(result::join).hasMessageContaining("closed");
+    }
+
+    @Test
+    void shouldNotDenyTheRecordsOfAnInterruptedFlush() {
+        Producer producer = client.newProducer(PATIENT);
+        producer.send(RECORD, (position, failure) -> {});
+        client.subjects().publish(Message.of("a", "b")).exceptionally(failure -> null);
+
+        Thread.currentThread().interrupt();
+        assertInDoubtByInterrupt(producer::flush);
+        Thread.currentThread().interrupt();
+        assertInDoubtByInterrupt(client.subjects()::flush);
+    }
+
+    @Test
+    void shouldNotDenyACallThatIsInterruptedAfterItHasArrived() {
+        Thread caller = Thread.currentThread();
+        node.heartbeat = (request, to) -> caller.interrupt();
+        try (Connections connections =
+                new Connections(ClientSettings.builder(node.address()).build())) {
+            UnaryCalls calls = new UnaryCalls(connections, HOUR);
+
+            assertInDoubtByInterrupt(() -> calls.repeat(
+                    ConsumerGroupServiceGrpc::newBlockingStub,
+                    service -> service.heartbeat(HeartbeatRequest.getDefaultInstance())));
+        }
+    }
+
+    private static void assertInDoubtByInterrupt(ThrowingCallable call) {
+        HoldfastException failure = catchThrowableOfType(HoldfastException.class, call);
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(failure.outcome()).isEqualTo(WriteOutcome.UNKNOWN);
     }
 
     private static void assertFails(ThrowingCallable call, ErrorReason reason) {
