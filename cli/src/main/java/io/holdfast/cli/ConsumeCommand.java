@@ -3,9 +3,11 @@ package io.holdfast.cli;
 import io.holdfast.cli.schema.DecodeOption;
 import io.holdfast.cli.schema.RecordDecoder;
 import io.holdfast.client.ConsumerGroupConfig;
+import io.holdfast.client.ErrorReason;
 import io.holdfast.client.GroupConsumer;
 import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.HoldfastException;
 import io.holdfast.client.PartitionDescription;
 import io.holdfast.client.Position;
 import io.holdfast.client.QueueConsumer;
@@ -15,8 +17,11 @@ import io.holdfast.client.QueueSettings;
 import io.holdfast.client.ReadMode;
 import io.holdfast.client.Reader;
 import io.holdfast.client.ReaderSettings;
+import io.holdfast.client.RebalanceListener;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.TopicAdmin;
+import io.holdfast.client.TopicPartition;
+import io.holdfast.client.WriteOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -234,7 +239,7 @@ final class ConsumeCommand implements Callable<Integer> {
         RecordPrinter out = new RecordPrinter(output);
         try (HoldfastClient client = connect.connect();
                 UntilInterrupted interrupt = new UntilInterrupted();
-                GroupConsumer consumer = client.newGroupConsumer(settings)) {
+                GroupConsumer consumer = client.newGroupConsumer(settings, stoppingAtDeletedRecords(of))) {
             RecordDecoder decoder = decoder(client);
             long printed = 0;
             IdleWait idle = idleWait(client.topics());
@@ -257,6 +262,21 @@ final class ConsumeCommand implements Callable<Integer> {
             }
         }
         return 0;
+    }
+
+    private static RebalanceListener stoppingAtDeletedRecords(String group) {
+        return new RebalanceListener() {
+            @Override
+            public void onDeleted(TopicPartition partition, long fromOffset, long untilOffset) {
+                throw new HoldfastException(
+                        ErrorReason.RECORDS_DELETED,
+                        WriteOutcome.NOT_APPLIED,
+                        "to continue, run holdfast group seek " + ShellWords.quote(group) + " --topic "
+                                + ShellWords.quote(partition.topic()) + " --partition " + partition.partition()
+                                + " --to earliest: the offsets " + fromOffset + " to " + (untilOffset - 1)
+                                + " were deleted before the group read them");
+            }
+        };
     }
 
     /** Consumes as a member of a queue group. Accepts printed records. Without --follow, ends when no record arrives for a while. */

@@ -114,5 +114,7 @@ public enum ErrorReason {
     /** The schema is incompatible, or the state of the registry forbids the change. */
     SCHEMA_CONFLICT,
     /** The prepared record has the opposite decision, which stays. */
-    ALREADY_DECIDED
+    ALREADY_DECIDED,
+    /** Records were deleted before the consumer group read them: see {@link RebalanceListener#onDeleted}. */
+    RECORDS_DELETED
 }

@@ -37,6 +37,7 @@ public final class GroupConsumer implements AutoCloseable {
     private final Closing closing;
     private final RoutingCache routes;
     private final long begunNanos = System.nanoTime();
+    private final RebalanceListener listener;
     private final GroupMembership membership;
     private final GroupOffsets offsets;
     private final AutoCommit autoCommit;
@@ -60,6 +61,7 @@ public final class GroupConsumer implements AutoCloseable {
             UnaryCalls calls) {
         this.routes = routes;
         this.timer = timer;
+        this.listener = listener;
         closing = new Closing(callbacks);
         lookup = new OffsetLookup(calls);
         group = settings.group();
@@ -89,7 +91,7 @@ public final class GroupConsumer implements AutoCloseable {
      * @param timeout how long to wait for records
      * @return empty if none came in time, or {@link #wakeup} was called
      * @throws HoldfastException if the group cannot be joined, a partition cannot be read any further, or no node has answered for
-     *     some seconds. A later poll tries again
+     *     some seconds. A later poll tries again. For RECORDS_DELETED, see {@link RebalanceListener#onDeleted}
      */
     public List<ReceivedRecord> poll(Duration timeout) {
         membership.polling();
@@ -162,7 +164,7 @@ public final class GroupConsumer implements AutoCloseable {
         return chunk.records();
     }
 
-    /** Skips records that were deleted before they were read. Throws any other failure. */
+    /** Reports records that were deleted before they were read. Throws any other failure. */
     private void restart(GroupReading from, @Nullable HoldfastException failure) {
         if (failure != null && failure.reason() == ErrorReason.TOPIC_DELETED) {
             return; // the group moves the partition to another member
@@ -174,7 +176,22 @@ public final class GroupConsumer implements AutoCloseable {
             assignment.reopen(from, from.position(), from.committed()); // the next poll tries again
             throw failure == null ? HoldfastException.notApplied(ErrorReason.INTERNAL, "a partition ended") : failure;
         }
-        assignment.reopen(from, Long.parseLong(start), null);
+        passDeleted(from, Long.parseLong(start));
+    }
+
+    private void passDeleted(GroupReading from, long start) {
+        long next = Math.max(from.position(), from.stream().position());
+        boolean isAccepted = false;
+        try {
+            if (next != GroupReading.EARLIEST && next < start) {
+                listener.onDeleted(from.partition(), next, start);
+            }
+            isAccepted = true;
+        } finally {
+            if (assignment.get(from.partition()) == from) { // else the listener has sought
+                assignment.reopen(from, isAccepted ? start : next, isAccepted ? null : from.committed());
+            }
+        }
     }
 
     /** Makes the waiting poll, or else the next one, return without records within 50 ms. Thread-safe. */

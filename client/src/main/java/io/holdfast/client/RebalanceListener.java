@@ -26,4 +26,18 @@ public interface RebalanceListener {
         LoggerFactory.getLogger(RebalanceListener.class)
                 .warn("a consumer has lost {}: the next owner gets the uncommitted records again", partitions);
     }
+
+    /**
+     * Retention or a trim has deleted records before the group read them. If this method returns, the consumer continues after them. If
+     * it throws, the partition stays where it is, and a later poll calls the method again.
+     *
+     * @param untilOffset exclusive
+     * @throws HoldfastException RECORDS_DELETED by default
+     */
+    default void onDeleted(TopicPartition partition, long fromOffset, long untilOffset) {
+        throw HoldfastException.notApplied(
+                ErrorReason.RECORDS_DELETED,
+                "implement RebalanceListener.onDeleted, or seek, to continue: the offsets " + fromOffset + " to "
+                        + (untilOffset - 1) + " of " + partition + " were deleted before they were read");
+    }
 }

@@ -3,10 +3,18 @@ package io.holdfast.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
+import com.google.rpc.Code;
+import com.google.rpc.ErrorInfo;
+import com.google.rpc.Status;
+import io.grpc.protobuf.StatusProto;
+import io.holdfast.v1.HeartbeatResponse;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.ReadStreamResponse;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +43,60 @@ class GroupConsumerTest {
             }
             assertThat(node.committed.element().getOffsets(0).getOffset()).isEqualTo(7);
         }
+    }
+
+    @Test
+    void shouldStopAtDeletedRecordsUnlessTheListenerTakesThem() throws Exception {
+        try (ScriptedNode node = new ScriptedNode();
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            node.heartbeat = (request, to) -> {
+                HeartbeatResponse.Builder response = node.assignment().toBuilder();
+                response.getAssignedBuilder(0).getStartBuilder().setOffset(10);
+                to.onNext(response.build());
+                to.onCompleted();
+            };
+            node.read = (request, to) -> {
+                if (request.hasOpen() && request.getOpen().getStart().getOffset() < 60) {
+                    to.onError(startsAt(60));
+                }
+            };
+            try (GroupConsumer consumer = client.newGroupConsumer(GroupConsumerSettings.of("g", "t"))) {
+                for (int i = 0; i < 2; i++) {
+                    assertThatThrownBy(() -> consumer.poll(Duration.ofSeconds(20)))
+                            .hasMessageContaining("10 to 59")
+                            .extracting("reason")
+                            .isEqualTo(ErrorReason.RECORDS_DELETED);
+                }
+                consumer.commit();
+            }
+            assertThat(node.committed).isEmpty();
+
+            List<Long> gap = new ArrayList<>();
+            try (GroupConsumer consumer =
+                    client.newGroupConsumer(GroupConsumerSettings.of("g", "t"), new RebalanceListener() {
+                        @Override
+                        public void onDeleted(TopicPartition partition, long fromOffset, long untilOffset) {
+                            gap.addAll(List.of(fromOffset, untilOffset));
+                        }
+                    })) {
+                while (gap.isEmpty()) {
+                    consumer.poll(Duration.ofMillis(100));
+                }
+                consumer.commit();
+            }
+            assertThat(gap).containsExactly(10L, 60L);
+            assertThat(node.committed.element().getOffsets(0).getOffset()).isEqualTo(60);
+        }
+    }
+
+    private static RuntimeException startsAt(long offset) {
+        return StatusProto.toStatusRuntimeException(Status.newBuilder()
+                .setCode(Code.OUT_OF_RANGE_VALUE)
+                .addDetails(Any.pack(ErrorInfo.newBuilder()
+                        .setReason("OFFSET_OUT_OF_RANGE")
+                        .putMetadata("log_start_offset", Long.toString(offset))
+                        .build()))
+                .build());
     }
 
     /** Its heartbeats keep the partition: no other member would read it. */
