@@ -144,7 +144,7 @@ class LimitsIT {
             List<CompletableFuture<RecordPosition>> sent = Stream.of(600, 600, 1001, 600)
                     .map(bytes -> producer.send(ProducerRecord.of("narrow", new byte[1], new byte[bytes])))
                     .toList();
-            producer.flush();
+            assertThatThrownBy(producer::flush).hasMessageContaining("maximum message size");
             assertThat(sent)
                     .extracting(CompletableFuture::isCompletedExceptionally)
                     .containsExactly(false, false, true, false);

@@ -28,7 +28,8 @@ class SnippetsTest {
         try (EmbeddedNode node = EmbeddedNode.start();
                 HoldfastClient client = node.connect()) {
             client.topics().create("videos", 1, 1);
-            assertThat(run("docs/guide/guide.md", node)).isEqualTo(7);
+            client.topics().create("invoices", 1, 1);
+            assertThat(run("docs/guide/guide.md", node)).isEqualTo(8);
         }
     }
 

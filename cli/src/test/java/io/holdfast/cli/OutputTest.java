@@ -178,6 +178,23 @@ class OutputTest {
     }
 
     @Test
+    void shouldStopAGroupAtDeletedRecordsUntilItIsMoved() {
+        client.topics().create("trimmed", 1, 1);
+        CommandRun.withInput("a\nb\nc\n".getBytes(UTF_8), "produce", "trimmed", "-a", ADDRESS);
+        String[] consume = {"consume", "trimmed", "--group", "late", "--count", "1", "-a", ADDRESS};
+        assertThat(CommandRun.output(consume).strip()).isEqualTo("a");
+        client.topics().trim(client.topics().partitions("trimmed").getFirst().partition(), 2);
+
+        CommandRun stopped = CommandRun.of(consume);
+
+        String seek = "group seek late --topic trimmed --partition 0 --to earliest";
+        assertThat(stopped.code()).isEqualTo(1);
+        assertThat(stopped.err()).contains(seek, "1 to 1");
+        CommandRun.output((seek + " -a " + ADDRESS).split(" "));
+        assertThat(CommandRun.output(consume).strip()).isEqualTo("c");
+    }
+
+    @Test
     void shouldAcceptNothingThatAKilledConsumerHasNotWritten() throws Exception {
         create("killed", "g");
         Path file = directory.resolve("printed");

@@ -18,6 +18,7 @@ final class BatchResults {
 
     private final PartitionKey partition;
     private final List<SendCallback> callbacks = new ArrayList<>();
+    private final CompletableFuture<Void> answered = new CompletableFuture<>();
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
 
     BatchResults(PartitionKey partition) {
@@ -38,8 +39,13 @@ final class BatchResults {
         return callbacks.get(record);
     }
 
-    /** Calls the callbacks. Call it without any lock. */
-    void succeed(BatchStored stored) {
+    /** The records are stored. Returns what calls their callbacks; run it without any lock. */
+    Runnable stored(BatchStored stored) {
+        answered.complete(null);
+        return () -> succeed(stored);
+    }
+
+    private void succeed(BatchStored stored) {
         long appendMs = millis(stored.getAppendTime());
         for (int i = 0; i < callbacks.size(); i++) {
             boolean early = i < stored.getAlreadyStored();
@@ -82,16 +88,31 @@ final class BatchResults {
         return time.getSeconds() * 1000 + time.getNanos() / 1_000_000;
     }
 
-    /** Calls the callbacks. Call it without any lock. */
-    void fail(HoldfastException failure) {
-        callbacks.forEach(callback -> tell(callback, null, failure));
-        settled.complete(null);
+    /** The records have failed. Returns what calls their callbacks; run it without any lock. */
+    Runnable failed(HoldfastException failure) {
+        for (SendCallback callback : callbacks) {
+            if (callback instanceof SendFuture.Completer completer) {
+                completer.result().failing(failure);
+            }
+        }
+        answered.complete(null);
+        return () -> {
+            callbacks.forEach(callback -> tell(callback, null, failure));
+            settled.complete(null);
+        };
     }
 
     /** The records were moved to other batches, which have these results. */
     void movedTo(Collection<BatchResults> others) {
+        CompletableFuture.allOf(others.stream().map(BatchResults::answered).toArray(CompletableFuture[]::new))
+                .thenRun(() -> answered.complete(null));
         CompletableFuture.allOf(others.stream().map(BatchResults::settled).toArray(CompletableFuture[]::new))
                 .thenRun(() -> settled.complete(null));
+    }
+
+    /** Completes when all records are stored or have failed, before their callbacks run. Never completes with a failure. */
+    CompletableFuture<Void> answered() {
+        return answered;
     }
 
     /** Completes when the callbacks of all records have run. Never completes with a failure. */

@@ -34,7 +34,9 @@ final class BatchSender {
     private final Map<String, PublishConnection> streams = new HashMap<>();
     private final StreamPauses pauses = new StreamPauses();
     private final Map<PartitionKey, ByteString> tokens = new HashMap<>();
-    private boolean flushing;
+    /** Number of threads that flush. */
+    private int flushes;
+
     private boolean closed;
 
     BatchSender(
@@ -62,13 +64,13 @@ final class BatchSender {
 
     /** Until {@link #flushed}, batches do not wait for more records. */
     void flush() {
-        flushing = true;
+        flushes++;
         accumulator.buffers().forEach(this::collect);
         streams.values().forEach(PublishConnection::send);
     }
 
     void flushed() {
-        flushing = false;
+        flushes--;
     }
 
     /** Sends the batches of a buffer that can be sent now. */
@@ -94,7 +96,7 @@ final class BatchSender {
                     return;
                 }
                 long lingerLeft = open.createdNanos() + settings.linger().toNanos() - now;
-                if (lingerLeft > 0 && !flushing) {
+                if (lingerLeft > 0 && flushes == 0 && !accumulator.isAwaited()) {
                     wakeIn(buffer, lingerLeft);
                     return;
                 }
@@ -130,7 +132,7 @@ final class BatchSender {
 
     /** With this many unanswered batches, a batch with room left waits for more records. So batches grow with the load. */
     private int eagerBatches(PartitionBuffer buffer) {
-        return Math.min(flushing ? EagerBatches.MOST : buffer.eagerBatches(), settings.batchesInFlightMax());
+        return Math.min(flushes > 0 ? EagerBatches.MOST : buffer.eagerBatches(), settings.batchesInFlightMax());
     }
 
     private void wakeIn(PartitionBuffer buffer, long nanos) {
@@ -227,7 +229,7 @@ final class BatchSender {
             if (transaction != null) {
                 transaction.stored(batch.recordCount());
             }
-            reports.add(() -> batch.results().succeed(result.getStored()));
+            reports.add(batch.results().stored(result.getStored()));
             return;
         }
         HoldfastException error = GrpcErrors.of(result.getError());
@@ -247,7 +249,7 @@ final class BatchSender {
         if (transaction != null) {
             transaction.fail(why);
         }
-        return () -> batch.results().fail(why);
+        return batch.results().failed(why);
     }
 
     void tell(Runnable callers) {
@@ -301,6 +303,6 @@ final class BatchSender {
                 }
             }
         }
-        failed.forEach(batch -> tell(() -> batch.results().fail(unknown)));
+        failed.forEach(batch -> tell(batch.results().failed(unknown)));
     }
 }

@@ -25,7 +25,6 @@ final class Callbacks implements Executor, AutoCloseable {
     private static final int BLOCKED_MAX = 100;
 
     private final ScheduledExecutorService timer;
-    private final ThreadLocal<Boolean> userCode = ThreadLocal.withInitial(() -> false);
     private final Deque<Runnable> queue = new ArrayDeque<>();
     /** Number of the thread that runs callbacks now. Earlier threads hang in a callback, or end. */
     private int turn;
@@ -61,25 +60,39 @@ final class Callbacks implements Executor, AutoCloseable {
     private void next() {
         alive = true;
         int mine = ++turn;
-        worker = thread("holdfast-callbacks", () -> work(mine));
+        worker = new UserThread(this, "holdfast-callbacks", false, () -> work(mine));
         worker.start();
     }
 
-    /** Creates a thread that may run users' code. */
-    Thread thread(String name, Runnable work) {
-        Thread thread = new Thread(
-                () -> {
-                    userCode.set(true);
-                    work.run();
-                },
-                name);
-        thread.setDaemon(true);
-        return thread;
+    private static final class UserThread extends Thread {
+        private final Callbacks owner;
+        private final boolean runsHandlers;
+
+        UserThread(Callbacks owner, String name, boolean runsHandlers, Runnable work) {
+            super(work, name);
+            this.owner = owner;
+            this.runsHandlers = runsHandlers;
+            setDaemon(true);
+        }
     }
 
-    /** Whether the current thread runs users' code for this client. It must not wait for other users' code. */
+    /** Creates a thread for the handler of a worker, a responder or a checker. It has one input at a time. */
+    Thread thread(String name, Runnable work) {
+        return new UserThread(this, name, true, work);
+    }
+
+    static boolean runsHandlers(Thread thread) {
+        return thread instanceof UserThread ours && ours.runsHandlers;
+    }
+
+    /** Whether the current thread runs a callback or a handler for this client. */
     boolean isUserCode() {
-        return userCode.get();
+        return Thread.currentThread() instanceof UserThread thread && thread.owner == this;
+    }
+
+    /** Whether the current thread runs a callback for this client. It must not wait for other callbacks, or for handlers. */
+    boolean isCallback() {
+        return isUserCode() && !runsHandlers(Thread.currentThread());
     }
 
     private void work(int mine) {

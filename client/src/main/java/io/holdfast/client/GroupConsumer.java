@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * call poll at least once in the group's rebalance timeout. A consumer that is not polled for the poll timeout of its settings leaves
  * the group; the next poll joins again.
  *
+ * <p>Each commit waits until the earlier sends of the client are stored. If one of them has failed unseen, nothing is committed: the commit,
+ * or the poll or close that made it, throws. The next poll then returns the uncommitted records again. See {@link HoldfastClient}.
+ *
  * <p>To commit offsets together with the results of their records, use {@link Transaction#commitOffsets}.
  *
  * <p>Not thread-safe, except for {@link #wakeup}.
@@ -34,11 +37,12 @@ public final class GroupConsumer implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final ScheduledExecutorService timer;
-    private final Closing closing;
+    private final Closing closing = new Closing();
     private final RoutingCache routes;
     private final long begunNanos = System.nanoTime();
     private final RebalanceListener listener;
     private final GroupMembership membership;
+    private final GroupResults results;
     private final GroupOffsets offsets;
     private final AutoCommit autoCommit;
     private final OffsetLookup lookup;
@@ -57,18 +61,18 @@ public final class GroupConsumer implements AutoCloseable {
             Connections connections,
             RoutingCache routes,
             ScheduledExecutorService timer,
-            Callbacks callbacks,
+            SendLedger ledger,
             UnaryCalls calls) {
         this.routes = routes;
         this.timer = timer;
         this.listener = listener;
-        closing = new Closing(callbacks);
+        results = new GroupResults(ledger);
         lookup = new OffsetLookup(calls);
         group = settings.group();
         groups = new ConsumerGroupAdmin(calls);
         membership = new GroupMembership(settings, connections, calls);
-        offsets = new GroupOffsets(settings.group(), membership, calls);
-        autoCommit = new AutoCommit(settings.commitEvery(), offsets);
+        offsets = new GroupOffsets(settings.group(), membership, calls, results);
+        autoCommit = new AutoCommit(settings.commitEvery(), offsets, results);
         assignment = new PartitionAssignment(
                 membership,
                 offsets,
@@ -104,14 +108,23 @@ public final class GroupConsumer implements AutoCloseable {
 
     private List<ReceivedRecord> next(long deadline) {
         inputs.polling();
+        if (results.failure() != null) {
+            rewind(); // a commit has thrown the failure
+        }
         assignment.readings().forEach(GroupReading::allProcessed);
-        autoCommit.commitIfDue(assignment.readings());
+        autoCommit.planIfDue(assignment.readings());
         while (true) {
             if (toRelease != null) {
                 toRelease.from().used(toRelease);
                 toRelease = null;
             }
+            autoCommit.commitIfStored(assignment::readings);
             assignment.align();
+            HoldfastException failedResult = results.failure();
+            if (failedResult != null) {
+                rewind();
+                throw failedResult;
+            }
             inputs.rewindIfAborted();
             if (woken.getAndSet(false)) {
                 return List.of();
@@ -127,6 +140,12 @@ public final class GroupConsumer implements AutoCloseable {
                 return records;
             }
         }
+    }
+
+    private void rewind() {
+        autoCommit.dropPlan();
+        assignment.rewind();
+        results.rewound();
     }
 
     private GroupReading.@Nullable Arrival await(long nanos) {
@@ -160,6 +179,7 @@ public final class GroupConsumer implements AutoCloseable {
         }
         toRelease = chunk;
         inputs.returning();
+        results.returning(assignment.readings());
         from.returned(chunk);
         return chunk.records();
     }
@@ -303,13 +323,13 @@ public final class GroupConsumer implements AutoCloseable {
      *     committed
      */
     public void commit() {
-        HoldfastException refused = offsets.commit(assignment.readings(), GroupReading::position);
+        HoldfastException refused = offsets.commit(assignment.readings(), GroupReading::position, results::check);
         if (refused != null) {
             throw refused;
         }
     }
 
-    /** The same as {@link #commit()}, but it waits for at most this time, and no longer than the client's request timeout. */
+    /** The same as {@link #commit()}, but it waits for at most this time. */
     public void commit(Duration timeout) {
         UnaryCalls.within(Timeouts.limited(timeout), timer, this::commit);
     }
@@ -345,7 +365,14 @@ public final class GroupConsumer implements AutoCloseable {
 
     /** The same as {@link #close()}, but it waits for the cluster for this time instead of 10 s. */
     public void close(Duration timeout) {
-        end(Timeouts.limited(timeout), assignment::revokeAll);
+        end(Timeouts.limited(timeout), () -> {
+            boolean wasThrown = results.failure() != null;
+            assignment.revokeAll();
+            HoldfastException failedResult = results.failure();
+            if (failedResult != null && !wasThrown) {
+                throw failedResult;
+            }
+        });
     }
 
     /**

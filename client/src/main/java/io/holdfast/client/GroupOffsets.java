@@ -11,16 +11,19 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Commits offsets for a member of a consumer group. Blocks. Only for the consumer's thread. */
+/** Commits offsets for a member of a consumer group, after the results of their records are stored. Blocks. Only for the consumer's thread. */
 final class GroupOffsets {
     private final String group;
     private final GroupMembership membership;
     private final UnaryCalls calls;
+    private final GroupResults results;
 
-    GroupOffsets(String group, GroupMembership membership, UnaryCalls calls) {
+    GroupOffsets(String group, GroupMembership membership, UnaryCalls calls, GroupResults results) {
+        this.results = results;
         this.group = group;
         this.membership = membership;
         this.calls = calls;
@@ -30,15 +33,21 @@ final class GroupOffsets {
      * Commits those of the offsets that are not committed yet.
      *
      * @param offset of each partition
+     * @param check covers the results of the records before the offsets
      * @return why a commit was refused; null if none was
-     * @throws HoldfastException if no node could be asked
+     * @throws HoldfastException if no node could be asked, or a result is not stored
      */
     @Nullable
-    HoldfastException commit(Collection<GroupReading> readings, ToLongFunction<GroupReading> offset) {
+    HoldfastException commit(
+            Collection<GroupReading> readings, ToLongFunction<GroupReading> offset, Supplier<GroupResults.Check> check) {
         List<GroupReading> changed = readings.stream()
                 .filter(reading -> !reading.isCommitted(offset.applyAsLong(reading)))
                 .toList();
-        return changed.isEmpty() ? null : send(changed, offset);
+        if (changed.isEmpty()) {
+            return null;
+        }
+        results.await(check.get());
+        return send(changed, offset);
     }
 
     /**
@@ -48,6 +57,7 @@ final class GroupOffsets {
      */
     @Nullable
     HoldfastException commit(GroupReading reading, long offset) {
+        results.await(results.check());
         return send(List.of(reading), any -> offset);
     }
 
@@ -56,12 +66,12 @@ final class GroupOffsets {
         readings.forEach(reading -> commits.add(commit(reading.ownership(), offset.applyAsLong(reading))));
         HoldfastException refused = null;
         AtomicInteger attempts = new AtomicInteger();
-        List<ItemError> results = send(request(commits).build(), attempts);
-        for (int i = 0; i < results.size(); i++) {
-            if (GrpcErrors.isSuccess(results.get(i))) {
+        List<ItemError> answers = send(request(commits).build(), attempts);
+        for (int i = 0; i < answers.size(); i++) {
+            if (GrpcErrors.isSuccess(answers.get(i))) {
                 readings.get(i).committed(commits.get(i).getOffset());
             } else {
-                HoldfastException refusal = GrpcErrors.of(results.get(i));
+                HoldfastException refusal = GrpcErrors.of(answers.get(i));
                 refused = attempts.get() > 1 ? refusal.afterUnknown() : refusal;
             }
         }
@@ -81,6 +91,7 @@ final class GroupOffsets {
         if (commits.isEmpty()) {
             return;
         }
+        results.await(results.check());
         for (ItemError result :
                 send(request(commits).setTransaction(transaction.use()).build(), new AtomicInteger())) {
             if (!GrpcErrors.isSuccess(result)) {

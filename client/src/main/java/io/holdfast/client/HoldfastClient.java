@@ -11,6 +11,11 @@ import org.jspecify.annotations.Nullable;
  * A connection to a cluster. Create one per process and share it: its producers and readers share its connections and
  * routes. Closing it closes them, too. If the JVM ends before that, unsent records have 5 s, and a warning reports the rest. Thread-safe.
  *
+ * <p>A client acknowledges no input before its results are stored. An accept, a commit of offsets, a reply and the answer of a checker wait
+ * for the earlier sends of all its producers and publishers. They do not take place if a send has failed that the program made while it had
+ * the input, unless the program has {@linkplain Producer seen} the failure. A failed send on the thread of a handler affects only the input
+ * of that handler. Sends through another client do not count.
+ *
  * <pre>{@code
  * try (HoldfastClient client = HoldfastClient.connect("127.0.0.1:7400")) {
  *     client.topics().create("orders", 8, 3);
@@ -30,6 +35,7 @@ public final class HoldfastClient implements AutoCloseable {
     private final Connections connections;
     private final ScheduledExecutorService timer;
     private final Callbacks callbacks;
+    private final SendLedger ledger = new SendLedger();
 
     private final RoutingCache routes;
     private final UnaryCalls calls;
@@ -46,11 +52,11 @@ public final class HoldfastClient implements AutoCloseable {
         connections = new Connections(settings, acceptsAnyReplica);
         timer = new ClientTimer();
         callbacks = new Callbacks(timer);
-        closing = new Closing(callbacks);
+        closing = new Closing(callbacks::isUserCode);
         routes = new RoutingCache(connections, timer);
         calls = new UnaryCalls(connections, settings.requestTimeout());
         check = new TopicCheck(connections);
-        subjects = new Subjects(calls, routes, timer, callbacks, consumers);
+        subjects = new Subjects(calls, routes, timer, callbacks, ledger, consumers);
         producers.add(() -> false, left -> subjects.close(Timeouts.min(left, CLOSE_PATIENCE)));
         senders = new OpenSenders();
         senders.add(subjects, subjects::flush);
@@ -216,9 +222,9 @@ public final class HoldfastClient implements AutoCloseable {
     }
 
     private Producer producer(ProducerSettings settings, @Nullable TransactionSettings transactions) {
-        Producer producer = new Producer(settings, transactions, connections, routes, timer, callbacks, calls, check);
+        Producer producer = new Producer(settings, transactions, connections, routes, timer, callbacks, ledger, calls, check);
         Duration patience = Timeouts.min(settings.deliveryTimeout(), CLOSE_PATIENCE);
-        producers.add(producer::isClosed, left -> producer.close(Timeouts.min(left, patience)));
+        producers.add(producer::isClosed, left -> producer.closeQuietly(Timeouts.min(left, patience)));
         senders.add(producer, producer::flush);
         producer.whenClosed(() -> senders.remove(producer));
         return producer;
@@ -231,7 +237,7 @@ public final class HoldfastClient implements AutoCloseable {
      * @throws HoldfastException if no node accepts the checker
      */
     public PreparedChecker newPreparedChecker(String group, PreparedChecker.Handler handler) {
-        PreparedChecker checker = new PreparedChecker(group, handler, calls, callbacks);
+        PreparedChecker checker = new PreparedChecker(group, handler, calls, callbacks, ledger);
         checker.start();
         consumers.add(checker::isClosed, left -> checker.close(Timeouts.min(left, PreparedChecker.CLOSE_PATIENCE)));
         return checker;
@@ -245,7 +251,7 @@ public final class HoldfastClient implements AutoCloseable {
 
     /** Leases and settles records with single calls, without a consumer. */
     public QueueLeases queueLeases(String topic, String group, String member) {
-        return new QueueLeases(calls, routes, topic, group, member);
+        return new QueueLeases(calls, routes, ledger, topic, group, member);
     }
 
     /** The dead letters of a queue group. */
@@ -255,7 +261,7 @@ public final class HoldfastClient implements AutoCloseable {
 
     /** Creates a member of a queue group. The caller settles the records. */
     public QueueConsumer newQueueConsumer(QueueSettings settings) {
-        QueueConsumer consumer = new QueueConsumer(settings, null, false, connections, routes, timer, callbacks);
+        QueueConsumer consumer = new QueueConsumer(settings, null, false, connections, routes, timer, callbacks, ledger);
         consumers.add(consumer::isClosed, left -> consumer.close(Timeouts.min(left, QueueConsumer.CLOSE_PATIENCE)));
         return consumer;
     }
@@ -303,7 +309,8 @@ public final class HoldfastClient implements AutoCloseable {
                 connections,
                 routes,
                 timer,
-                callbacks);
+                callbacks,
+                ledger);
         QueueWorker worker = new QueueWorker(consumer, threads, window, processing, timer, callbacks);
         consumers.add(worker::isClosed, left -> worker.close(Timeouts.min(left, QueueWorker.CLOSE_PATIENCE)));
         return worker;
@@ -316,7 +323,7 @@ public final class HoldfastClient implements AutoCloseable {
 
     /** Creates a member of a consumer group with a listener for changes of its partitions. */
     public GroupConsumer newGroupConsumer(GroupConsumerSettings settings, RebalanceListener listener) {
-        GroupConsumer consumer = new GroupConsumer(settings, listener, connections, routes, timer, callbacks, calls);
+        GroupConsumer consumer = new GroupConsumer(settings, listener, connections, routes, timer, ledger, calls);
         consumers.add(consumer::isClosed, consumer::leave);
         return consumer;
     }
@@ -324,7 +331,10 @@ public final class HoldfastClient implements AutoCloseable {
     /**
      * Closes all producers, readers, consumers and subscriptions of this client, and then its connections. Records and messages have 10 s
      * to be sent; flush them first if they may need longer. Handlers have 30 s to return. If a callback or a handler calls this
-     * method, it returns at once.
+     * method, it waits only for the records and messages that were sent before, and another thread closes the rest.
+     *
+     * @throws HoldfastException for failed sends that the program has not seen, as {@link Producer#flush()} does. The client is closed all
+     *     the same
      */
     @Override
     public void close() {
@@ -343,5 +353,9 @@ public final class HoldfastClient implements AutoCloseable {
             callbacks.execute(timer::shutdownNow); // callbacks that wait for later ones need the timer
             callbacks.close();
         });
+        // Unless another thread closes the client, only a call that the end of the connections has cancelled can be left.
+        Duration patience = callbacks.isUserCode() ? Timeouts.min(Timeouts.left(deadline), CLOSE_PATIENCE) : CLOSE_PATIENCE;
+        Closing.despiteInterrupt(() -> ledger.flush(patience));
+        ledger.failures().report(anySender -> true);
     }
 }

@@ -34,6 +34,7 @@ final class MessageSender {
 
     private final UnaryCalls calls;
     private final Callbacks callbacks;
+    private final SendLedger ledger;
     private final long bytesMax;
     private final Warning unpublished = new Warning("a message may not have been published");
     private final Deque<Pending> waiting = new ArrayDeque<>();
@@ -46,9 +47,14 @@ final class MessageSender {
     private boolean closed;
 
     private record Pending(
-            Record record, long bytes, long sinceNanos, CompletableFuture<Optional<RecordPosition>> result) {}
+            Record record,
+            long bytes,
+            long sinceNanos,
+            CompletableFuture<Void> answered,
+            SendFuture<Optional<RecordPosition>> result) {}
 
-    MessageSender(UnaryCalls calls, Callbacks callbacks, long bytesMax) {
+    MessageSender(UnaryCalls calls, Callbacks callbacks, SendLedger ledger, long bytesMax) {
+        this.ledger = ledger;
         this.calls = calls;
         this.callbacks = callbacks;
         this.bytesMax = bytesMax;
@@ -65,7 +71,8 @@ final class MessageSender {
         if (closed) {
             throw OpenParts.closed();
         }
-        Pending message = new Pending(record, bytes, System.nanoTime(), new CompletableFuture<>());
+        Pending message = new Pending(record, bytes, System.nanoTime(), new CompletableFuture<>(), new SendFuture<>(ledger, this, unpublished));
+        ledger.add(message.answered);
         waiting.add(message);
         heldBytes += bytes;
         accepted++;
@@ -177,7 +184,8 @@ final class MessageSender {
     }
 
     private void fail(Pending message, HoldfastException failure) {
-        complete(message, () -> unpublished.fail(message.result, failure));
+        message.result.failing(failure);
+        complete(message, () -> message.result.fail(failure));
     }
 
     private synchronized void complete(Pending message, Runnable completion) {
@@ -185,6 +193,7 @@ final class MessageSender {
             release(message);
             completion.run();
         });
+        message.answered.complete(null);
         answered++;
         notifyAll();
     }
@@ -194,11 +203,11 @@ final class MessageSender {
         notifyAll();
     }
 
-    /** Waits until all earlier messages have their results. Their futures are then complete, unless the caller may be a callback. */
+    /** Waits until all earlier messages have their results. Their futures are then complete, unless the caller is a callback. */
     synchronized void flush(long deadline) {
         long earlier = accepted;
         if (!await(() -> answered >= earlier, Timeouts.left(deadline))
-                || (earlier > 0 && !callbacks.isUserCode() && !awaitCallbacks(deadline))) {
+                || (earlier > 0 && !callbacks.isCallback() && !awaitCallbacks(deadline))) {
             throw new HoldfastException(
                     ErrorReason.DEADLINE_EXPIRED,
                     WriteOutcome.UNKNOWN,

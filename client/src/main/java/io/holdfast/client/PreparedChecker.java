@@ -30,7 +30,9 @@ public final class PreparedChecker implements AutoCloseable {
     private final Handler handler;
     private final UnaryCalls calls;
     private final ScheduleAdmin schedules;
-    private final Closing closing;
+    private final Callbacks callbacks;
+    private final SendLedger ledger;
+    private final Closing closing = new Closing(this::waitsForCaller);
     private final Thread thread;
     private final Context.CancellableContext watches = Context.ROOT.withCancellation();
     private volatile @Nullable HoldfastException failure;
@@ -45,12 +47,13 @@ public final class PreparedChecker implements AutoCloseable {
         PreparedOutcome check(PreparedRecord record) throws Exception;
     }
 
-    PreparedChecker(String group, Handler handler, UnaryCalls calls, Callbacks callbacks) {
+    PreparedChecker(String group, Handler handler, UnaryCalls calls, Callbacks callbacks, SendLedger ledger) {
         this.group = group;
         this.handler = handler;
         this.calls = calls;
         schedules = new ScheduleAdmin(calls);
-        closing = new Closing(callbacks);
+        this.callbacks = callbacks;
+        this.ledger = ledger;
         Iterator<WatchPreparedResponse> first = calls.call(true, null, this::watch);
         thread = callbacks.thread("holdfast-checker", () -> run(first));
     }
@@ -110,8 +113,12 @@ public final class PreparedChecker implements AutoCloseable {
 
     private void answer(WatchPreparedResponse question) {
         PreparedRecord record = ScheduleMessages.prepared(question.getTopic(), question.getPrepared());
+        SendLedger.Input input = ledger.receive();
         PreparedOutcome outcome = outcome(record);
         try {
+            if (outcome != PreparedOutcome.UNKNOWN) {
+                ledger.awaitResultsOf(input);
+            }
             if (outcome == PreparedOutcome.COMMIT) {
                 schedules.commit(record);
             } else if (outcome == PreparedOutcome.ROLL_BACK) {
@@ -139,6 +146,10 @@ public final class PreparedChecker implements AutoCloseable {
         }
     }
 
+    private boolean waitsForCaller() {
+        return Thread.currentThread() == thread || callbacks.isCallback();
+    }
+
     /** Why the checker gets no questions now. Null while it is connected. */
     public @Nullable HoldfastException failure() {
         return failure;
@@ -148,7 +159,7 @@ public final class PreparedChecker implements AutoCloseable {
         return closing.isDone();
     }
 
-    /** Takes no more questions. A handler that is running has 30 s to return. If a handler calls this method, it returns at once. */
+    /** Takes no more questions. A handler that is running has 30 s to return. Its own handler, and a callback, do not wait for that. */
     @Override
     public void close() {
         close(CLOSE_PATIENCE);

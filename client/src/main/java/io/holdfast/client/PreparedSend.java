@@ -1,23 +1,17 @@
 package io.holdfast.client;
 
 import java.time.Instant;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the result of a send into that of {@link Producer#prepare}. */
-record PreparedSend(String group, ProducerRecord record, CompletableFuture<PreparedRecord> result, Warning unstored)
-        implements SendCallback {
-    PreparedSend(String group, ProducerRecord plain, Warning unstored) {
-        this(group, plain.preparedBy(group), new CompletableFuture<>(), unstored);
-    }
-
+record PreparedSend(String group, ProducerRecord record, SendFuture<PreparedRecord> result)
+        implements SendFuture.Completer {
     @Override
     public void onCompletion(@Nullable RecordPosition position, @Nullable HoldfastException failure) {
         if (failure != null) {
-            unstored.fail(result, failure);
+            result.fail(failure);
         } else if (position == null || position.scheduleId().isEmpty()) {
-            unstored.fail(
-                    result,
+            result.fail(
                     new HoldfastException(
                             ErrorReason.SCHEDULE_NOT_FOUND,
                             WriteOutcome.UNKNOWN,

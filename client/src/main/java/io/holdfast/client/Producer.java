@@ -6,10 +6,7 @@ import io.holdfast.v1.TransactionRef;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Records of a partition stay in order. With the default settings, retries never store a record twice, because the partition remembers
  * the sequence of each batch. A failure is a {@link HoldfastException} whose outcome says whether the record may have been stored.
+ *
+ * <p>No failure stays unnoticed. The program has <em>seen</em> a failure if the send has a callback, if a further step is attached to its
+ * future, or if the program has read the failure from the future. {@link #flush} and {@link #close} throw all other failures. Such a failure
+ * also prevents the acknowledgement of the inputs that the program was processing: see {@link HoldfastClient}.
  *
  * <p>A producer from {@link HoldfastClient#newTransactionalProducer} sends only in transactions: see {@link #beginTransaction}.
  */
@@ -31,7 +32,8 @@ public final class Producer implements AutoCloseable {
     private final RoutingCache routes;
     private final TopicCheck check;
     private final Callbacks callbacks;
-    private final Closing closing;
+    private final SendLedger ledger;
+    private final Closing closing = new Closing();
     private final ScheduledExecutorService timer;
     private final TransactionAccepts accepts;
     private final Warning unstored = new Warning("a record may not have been stored");
@@ -55,11 +57,12 @@ public final class Producer implements AutoCloseable {
             RoutingCache routes,
             ScheduledExecutorService timer,
             Callbacks callbacks,
+            SendLedger ledger,
             UnaryCalls calls,
             TopicCheck check) {
         this.settings = settings;
         this.callbacks = callbacks;
-        closing = new Closing(callbacks);
+        this.ledger = ledger;
         this.routes = routes;
         this.check = check;
         this.timer = timer;
@@ -67,7 +70,7 @@ public final class Producer implements AutoCloseable {
         identity = new ProducerIdentity(settings, calls, lock);
         memory = new SendMemory(settings.memoryBytesMax(), lock);
         KeyPlacement placement = new KeyPlacement(routes);
-        accumulator = new RecordAccumulator(settings, identity, memory, placement, routes::limits);
+        accumulator = new RecordAccumulator(settings, identity, memory, placement, routes::limits, ledger);
         sender = new BatchSender(
                 settings, identity, accumulator, placement, connections, routes, timer, callbacks, lock);
         watch = new BatchWatch(settings, accumulator, sender, routes, timer, lock);
@@ -94,33 +97,41 @@ public final class Producer implements AutoCloseable {
      * @throws HoldfastException OVERLOADED if the producer's memory stays full
      */
     public CompletableFuture<RecordPosition> send(ProducerRecord record, Duration timeout) {
-        SendFuture future = new SendFuture(transactions == null ? unstored : null);
-        send(record, future, Timeouts.limited(timeout));
-        return future;
+        if (transactions != null) {
+            TransactionalSend future = new TransactionalSend();
+            send(record, future, Timeouts.limited(timeout));
+            return future;
+        }
+        PlainSend plain = new PlainSend(new SendFuture<>(ledger, this, unstored));
+        send(record, plain, Timeouts.limited(timeout));
+        return plain.result();
     }
 
     CompletableFuture<RecordPosition> send(ProducerRecord record, TransactionSends transaction) {
-        SendFuture future = new SendFuture(null);
+        TransactionalSend future = new TransactionalSend();
         sendIn(transaction, record, future, settings.deliveryTimeout());
         return future;
     }
 
-    private static final class SendFuture extends CompletableFuture<RecordPosition> implements SendCallback {
-        /** Null in a transaction, whose commit reports the failure. */
-        private final @Nullable Warning unstored;
-
-        SendFuture(@Nullable Warning unstored) {
-            this.unstored = unstored;
+    private record PlainSend(SendFuture<RecordPosition> result) implements SendFuture.Completer {
+        @Override
+        public void onCompletion(@Nullable RecordPosition position, @Nullable HoldfastException failure) {
+            if (failure == null) {
+                result.complete(position);
+            } else {
+                result.fail(failure);
+            }
         }
+    }
 
+    /** The commit of the transaction reports its failure. */
+    private static final class TransactionalSend extends CompletableFuture<RecordPosition> implements SendCallback {
         @Override
         public void onCompletion(@Nullable RecordPosition position, @Nullable HoldfastException failure) {
             if (failure == null) {
                 complete(position);
-            } else if (unstored == null) {
-                completeExceptionally(failure);
             } else {
-                unstored.fail(this, failure);
+                completeExceptionally(failure);
             }
         }
     }
@@ -137,6 +148,7 @@ public final class Producer implements AutoCloseable {
 
     private void send(ProducerRecord record, SendCallback callback, Duration wait) {
         if (transactions == null) {
+            ledger.sending();
             queue(record, callback, null, wait);
             return;
         }
@@ -156,7 +168,7 @@ public final class Producer implements AutoCloseable {
      * @return if it fails, do not commit your database
      */
     public CompletableFuture<PreparedRecord> prepare(String group, ProducerRecord record) {
-        PreparedSend prepared = new PreparedSend(group, record, unstored);
+        PreparedSend prepared = new PreparedSend(group, record.preparedBy(group), new SendFuture<>(ledger, this, unstored));
         send(prepared.record(), prepared);
         return prepared.result();
     }
@@ -273,7 +285,7 @@ public final class Producer implements AutoCloseable {
         transaction.flush(
                 Timeouts.min(Timeouts.left(deadline), settings.deliveryTimeout().plus(CALLBACK_PATIENCE)));
         if (!callbacks.isUserCode()) {
-            await(accumulator.unsettled(), Timeouts.min(Timeouts.left(deadline), CALLBACK_PATIENCE));
+            Timeouts.awaitSends(accumulator.unsettled(), Timeouts.min(Timeouts.left(deadline), CALLBACK_PATIENCE));
         }
     }
 
@@ -300,14 +312,18 @@ public final class Producer implements AutoCloseable {
     }
 
     /**
-     * Sends all queued records at once. Waits until each of them is acknowledged or has failed, and its callback has returned.
+     * Sends all queued records at once. Waits until each of them is acknowledged or has failed, and its callback has returned. If a
+     * callback calls this method, it waits only for the records.
      *
-     * @throws IllegalStateException if a callback calls this method, because it would wait for itself, or if a callback does not return
+     * @throws HoldfastException if records have failed, and the program has not seen that. Each failure is thrown once. The outcome is
+     *     UNKNOWN, because other records can be stored; the cause and the suppressed exceptions are the failures of the records
+     * @throws IllegalStateException if a callback does not return
      */
     public void flush() {
         if (!tryFlush(settings.deliveryTimeout().plus(CALLBACK_PATIENCE))) {
             throw new IllegalStateException("let callbacks return: one has run for " + CALLBACK_PATIENCE + " or more");
         }
+        throwUnseenFailures();
     }
 
     /**
@@ -322,41 +338,25 @@ public final class Producer implements AutoCloseable {
                     WriteOutcome.UNKNOWN,
                     "allow more time or look at the cluster: records are not acknowledged yet");
         }
+        throwUnseenFailures();
+    }
+
+    private void throwUnseenFailures() {
+        ledger.failures().report(this::equals);
     }
 
     private boolean tryFlush(Duration timeout) {
-        if (callbacks.isUserCode()) {
-            throw new IllegalStateException("do not call flush from a callback: it would wait for itself");
-        }
         List<CompletableFuture<Void>> unsettled;
         synchronized (lock) {
             sender.flush();
-            unsettled = accumulator.unsettled();
+            unsettled = callbacks.isCallback() ? accumulator.unanswered() : accumulator.unsettled();
         }
         try {
-            return await(unsettled, timeout);
+            return Timeouts.awaitSends(unsettled, timeout);
         } finally {
             synchronized (lock) {
                 sender.flushed();
             }
-        }
-    }
-
-    private static boolean await(List<CompletableFuture<Void>> unsettled, Duration timeout) {
-        try {
-            // One by one, because a combined future would stay attached to them after a timeout.
-            long deadline = System.nanoTime() + timeout.toNanos();
-            for (CompletableFuture<Void> one : unsettled) {
-                one.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-            }
-            return true;
-        } catch (TimeoutException e) {
-            return false;
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("nothing completes these with a failure", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw HoldfastException.interruptedInDoubt();
         }
     }
 
@@ -368,23 +368,35 @@ public final class Producer implements AutoCloseable {
 
     /**
      * Refuses new records, sends all queued ones and waits for their acknowledgements. Records that are not acknowledged in time fail, with
-     * an outcome that says whether they may have been stored. If a callback calls this method, it returns at once. An open transaction is
-     * aborted.
+     * an outcome that says whether they may have been stored. An open transaction is aborted.
+     *
+     * @throws HoldfastException as {@link #flush()} does. The producer is closed all the same
      */
     public void close(Duration timeout) {
+        closeQuietly(timeout);
+        throwUnseenFailures();
+    }
+
+    /** Leaves the report of failures to the caller. */
+    void closeQuietly(Duration timeout) {
+        long deadline = Timeouts.deadline(timeout);
         closing.close(() -> end(Timeouts.limited(timeout)));
+        if (!callbacks.isCallback()) { // not as part of the closing, for which a callback may wait
+            Duration patience = Timeouts.left(deadline).plus(CALLBACK_PATIENCE);
+            Closing.despiteInterrupt(() -> Timeouts.awaitSends(accumulator.unsettled(), patience));
+        }
     }
 
     private void end(Duration timeout) {
-        List<CompletableFuture<Void>> unsettled;
+        List<CompletableFuture<Void>> unanswered;
         synchronized (lock) {
             closed = true;
             memory.close();
             sender.flush();
-            unsettled = accumulator.unsettled();
+            unanswered = accumulator.unanswered();
         }
         try {
-            await(unsettled, timeout);
+            Timeouts.awaitSends(unanswered, timeout);
         } finally {
             synchronized (lock) {
                 for (PendingBatch batch : accumulator.takeAll()) {
@@ -399,7 +411,6 @@ public final class Producer implements AutoCloseable {
         if (transactions != null) {
             within(Timeouts.min(timeout, ABORT_PATIENCE), transactions::close);
         }
-        await(unsettled, CALLBACK_PATIENCE);
     }
 
     void whenClosed(Runnable action) {

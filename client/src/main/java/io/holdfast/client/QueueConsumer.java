@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -41,6 +42,8 @@ public final class QueueConsumer implements AutoCloseable {
     private final @Nullable PrefetchWindow window;
 
     private final QueueStream stream;
+    private final SendLedger ledger;
+    private final HeldSettlements settlements;
     private final RoutingCache routes;
     private final long begunNanos = System.nanoTime();
     private final LinkedBlockingQueue<QueueDelivery> buffer = new LinkedBlockingQueue<>();
@@ -61,7 +64,7 @@ public final class QueueConsumer implements AutoCloseable {
     private volatile int roomWorthSaying;
     private final ScheduledFuture<?> checks;
     private volatile @Nullable HoldfastException failure;
-    private final Closing closer;
+    private final Closing closer = new Closing();
     private final AtomicBoolean finishing = new AtomicBoolean();
     private volatile boolean closing;
     private final AtomicInteger polling = new AtomicInteger();
@@ -76,10 +79,11 @@ public final class QueueConsumer implements AutoCloseable {
             Connections connections,
             RoutingCache routes,
             ScheduledExecutorService timer,
-            Callbacks callbacks) {
+            Callbacks callbacks,
+            SendLedger ledger) {
         this.settings = settings;
         this.routes = routes;
-        closer = new Closing(callbacks);
+        this.ledger = ledger;
         this.window = window;
         prefetch = window == null ? settings.prefetch() : window.resize(begunNanos);
         roomWorthSaying = Math.max(1, prefetch / 8);
@@ -112,6 +116,7 @@ public final class QueueConsumer implements AutoCloseable {
                 failure = why;
             }
         });
+        settlements = new HeldSettlements(ledger, stream, callbacks);
         stream.start();
         checks = timer.scheduleWithFixedDelay(this::check, CHECK_MS, CHECK_MS, TimeUnit.MILLISECONDS);
     }
@@ -161,7 +166,7 @@ public final class QueueConsumer implements AutoCloseable {
             QueueDelivery next = await(Timeouts.deadline(timeout));
             if (next != null) {
                 taken(next);
-                next.returned();
+                next.returned(ledger.receive());
             }
             return next;
         } catch (InterruptedException e) {
@@ -242,10 +247,10 @@ public final class QueueConsumer implements AutoCloseable {
     /** Ends a lease. The run of its record continues only after an accept in time. */
     CompletableFuture<Void> settle(QueueDelivery delivery, Settlement settlement) {
         long now = System.nanoTime();
-        CompletableFuture<Void> result = settle(settlement);
         QueueDelivery next = settlement.outcome() == Settlement.Outcome.ACCEPT && !delivery.hasEnded(now)
                 ? runs.removeNext(delivery)
                 : null;
+        CompletableFuture<Void> result = settlements.add(delivery, settlement, next);
         if (next == null) {
             runs.removeRunOf(delivery).forEach(this::release);
         } else {
@@ -253,7 +258,7 @@ public final class QueueConsumer implements AutoCloseable {
         }
         return result.whenComplete((ok, why) -> {
             if (why != null) {
-                unsettled.log(why);
+                unsettled.log(why instanceof CompletionException ? why.getCause() : why);
                 runs.removeRunOf(delivery).forEach(this::release);
             } else if (window != null) {
                 window.settlementTook(System.nanoTime() - now);
@@ -285,6 +290,7 @@ public final class QueueConsumer implements AutoCloseable {
         }
         long now = System.nanoTime();
         checkRuns(now);
+        settlements.records().forEach(delivery -> extendIfDue(delivery, now));
         for (QueueDelivery delivery : buffer) {
             if (delivery.isHalfOver(now) && !delivery.canBeExtended() && buffer.remove(delivery)) {
                 release(delivery);
@@ -325,7 +331,7 @@ public final class QueueConsumer implements AutoCloseable {
 
     /** Extends a lease if half of it is over and it can be extended. */
     void extendIfDue(QueueDelivery delivery, long nowNanos) {
-        if (!delivery.isSettled()
+        if ((!delivery.isSettled() || settlements.records().contains(delivery))
                 && delivery.isHalfOver(nowNanos)
                 && delivery.canBeExtended()
                 && extending.add(delivery)) {
@@ -370,6 +376,16 @@ public final class QueueConsumer implements AutoCloseable {
         releaseBuffered();
     }
 
+    /** Waits until the results of the accepted records are stored, or until the deadline. */
+    void awaitHeldAccepts(long deadline) throws InterruptedException {
+        settlements.await(deadline);
+    }
+
+    /** @throws HoldfastException if the records must not be accepted: see {@link SendLedger#resultsOf} */
+    void awaitResultsOf(List<QueueDelivery> deliveries) {
+        deliveries.forEach(delivery -> ledger.awaitResultsOf(delivery.input()));
+    }
+
     /** Its handler still runs when the consumer is closed. The lease expires by itself, so that no other member has the record meanwhile. */
     void leave(QueueDelivery running) {
         held.remove(running);
@@ -407,6 +423,7 @@ public final class QueueConsumer implements AutoCloseable {
             }
         }
         try {
+            settlements.await(deadline);
             while (stream.isBusy() && failure == null && System.nanoTime() - deadline < 0) {
                 Thread.sleep(2);
                 releaseBuffered(); // a record may have arrived at the moment when the consumer was closed

@@ -3,6 +3,8 @@ package io.holdfast.client;
 import com.google.protobuf.util.Durations;
 import io.holdfast.v1.Delivery;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +30,10 @@ public final class QueueDelivery {
     /** An extension cannot go beyond this time. */
     private volatile long latestEndNanos;
 
-    /** The thread whose poll has returned it; null while it is in the buffer. */
-    private volatile @Nullable Thread taker;
+    /** The poll that has returned it; null while it is in the buffer. */
+    private volatile SendLedger.@Nullable Input input;
+
+    private volatile CompletableFuture<Optional<HoldfastException>> predecessor = SendLedger.STORED;
 
     private volatile boolean settled;
     /** The first record of its run: see {@link WaitingRuns}. */
@@ -69,6 +73,15 @@ public final class QueueDelivery {
         return first;
     }
 
+    /** Completes when the settlement of the previous record of its run is on its way: with the reason, if that record has failed. */
+    CompletableFuture<Optional<HoldfastException>> predecessor() {
+        return predecessor;
+    }
+
+    void follow(CompletableFuture<Optional<HoldfastException>> previous) {
+        predecessor = previous;
+    }
+
     long arrivedNanos() {
         return arrivedNanos;
     }
@@ -88,7 +101,10 @@ public final class QueueDelivery {
         return delivery.getFailureCount();
     }
 
-    /** The record was processed. It is never delivered to this group again. */
+    /**
+     * The record was processed. It is never delivered to this group again. The consumer holds the accept back, and extends the lease, until
+     * the earlier sends of its client are stored. If one of them has failed unseen, the record is retried, and the future fails.
+     */
     public CompletableFuture<Void> accept() {
         return settle(Settlement.Outcome.ACCEPT, null, "");
     }
@@ -170,18 +186,23 @@ public final class QueueDelivery {
     }
 
     /** A poll returns it. */
-    void returned() {
-        taker = Thread.currentThread();
+    void returned(SendLedger.Input poll) {
+        input = poll;
+    }
+
+    SendLedger.Input input() {
+        return Objects.requireNonNull(input, "no poll has returned the record");
     }
 
     @Nullable
     Thread taker() {
-        return taker;
+        SendLedger.Input poll = input;
+        return poll == null ? null : poll.taker();
     }
 
     /** Whether a caller has got the record and has not settled it. */
     boolean isForgotten() {
-        return taker != null && !settled;
+        return input != null && !settled;
     }
 
     private Duration lease() {

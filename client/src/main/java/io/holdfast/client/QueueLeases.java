@@ -13,7 +13,14 @@ import io.holdfast.v1.QueueConfig;
 import io.holdfast.v1.QueueServiceGrpc;
 import io.holdfast.v1.SettleRequest;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -22,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Leases and settles records with single calls. It is for scripts, and for leases that outlive a process. {@link QueueConsumer} is faster,
  * and extends the leases that it holds. Methods block. Thread-safe.
+ *
+ * <p>An accept first waits until the earlier sends of the client are stored. If one of them has failed unseen, the call throws, and
+ * settles nothing.
  *
  * <p>Any node accepts these calls and forwards them to the leader of the partition. To save the forwarding, settlements go directly to the
  * leader. So do polls while there are many records: each asks the next leader for records of its partitions. After a poll that got fewer
@@ -41,10 +51,18 @@ public final class QueueLeases {
     /** Index of the partition whose leader is asked next. */
     private final AtomicInteger turn = new AtomicInteger();
 
+    private final SendLedger ledger;
+    /** When polls have returned the leases that the program still has. */
+    private final Map<LeaseToken, SendLedger.Input> inputs = Collections.synchronizedMap(new WeakHashMap<>());
+    /** Stands for the records that the program has received in another way. */
+    private volatile SendLedger.Input others;
+
     /** A record and its lease. */
     public record Leased(ReceivedRecord record, LeaseToken lease, int deliveryCount, int failureCount) {}
 
-    QueueLeases(UnaryCalls calls, RoutingCache routes, String topic, String group, String member) {
+    QueueLeases(UnaryCalls calls, RoutingCache routes, SendLedger ledger, String topic, String group, String member) {
+        this.ledger = ledger;
+        others = ledger.receive();
         this.calls = calls;
         this.routes = routes;
         this.topic = topic;
@@ -83,7 +101,10 @@ public final class QueueLeases {
             deliveries = calls.call(false, null, channel -> poll(channel, request.build(), waitMs + ANSWER_MS));
         }
         plenty = !deliveries.isEmpty() && deliveries.size() >= recordsMax;
-        return deliveries.stream().map(this::leased).toList();
+        List<Leased> all = deliveries.stream().map(this::leased).toList();
+        SendLedger.Input input = ledger.receive();
+        all.forEach(leased -> inputs.put(leased.lease(), input));
+        return all;
     }
 
     private List<Delivery> pollOneLeader(PollRequest request) {
@@ -158,6 +179,9 @@ public final class QueueLeases {
      * @throws HoldfastException if it had no effect, for example LEASE_LOST, or if that is unknown ({@link HoldfastException#outcome})
      */
     public void settle(Leased leased, Settlement.Outcome outcome, @Nullable Duration delay, String reason) {
+        if (outcome == Settlement.Outcome.ACCEPT) {
+            awaitResultsOf(List.of(leased.lease()));
+        }
         int partition = leased.record().partition();
         SettleRequest request = SettleRequest.newBuilder()
                 .setTopic(topic)
@@ -185,6 +209,10 @@ public final class QueueLeases {
      * @throws HoldfastException if no node answered. It is then unknown which settlements took effect
      */
     public List<SettleResult> settle(List<Settlement> settlements) {
+        awaitResultsOf(settlements.stream()
+                .filter(settlement -> settlement.outcome() == Settlement.Outcome.ACCEPT)
+                .map(Settlement::lease)
+                .toList());
         return send(settlements.stream().map(QueueMessages::toProto).toList());
     }
 
@@ -197,6 +225,7 @@ public final class QueueLeases {
      * @throws HoldfastException if no node answered. It is then unknown which records were accepted
      */
     public List<SettleResult> accept(List<RecordPlace> records, boolean isCumulative) {
+        awaitResultsOfOthers();
         return send(records.stream()
                 .map(place -> io.holdfast.v1.Settlement.newBuilder()
                         .setPartition(place.partition())
@@ -205,6 +234,34 @@ public final class QueueLeases {
                         .setOutcome(Outcome.OUTCOME_ACCEPT)
                         .build())
                 .toList());
+    }
+
+    /** @throws HoldfastException if the records must not be accepted: see {@link SendLedger#resultsOf} */
+    void awaitResultsOf(Collection<LeaseToken> leases) {
+        Set<SendLedger.Input> polls = new HashSet<>();
+        boolean hasOthers = false;
+        for (LeaseToken lease : leases) {
+            SendLedger.Input poll = inputs.get(lease);
+            if (poll == null) {
+                hasOthers = true;
+            } else {
+                polls.add(poll);
+            }
+        }
+        polls.forEach(ledger::awaitResultsOf);
+        if (hasOthers) {
+            awaitResultsOfOthers();
+        }
+    }
+
+    /** It is unknown when the program has received these records, so a failed send refuses only the next such accept. */
+    private void awaitResultsOfOthers() {
+        SendLedger.Input next = ledger.receive();
+        Optional<HoldfastException> failure = SendLedger.await(ledger.resultsOf(others));
+        others = next;
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
     }
 
     private List<SettleResult> send(List<io.holdfast.v1.Settlement> settlements) {

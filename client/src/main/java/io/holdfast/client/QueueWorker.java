@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
  * that, another member gets the record. If all handlers run for longer than the poll timeout of the settings, records that were fetched in
  * advance go to other members. If the process dies, its leases expire and other members get its records.
  *
+ * <p>The accept waits until the records that the handler has sent are stored, while the thread takes the next record. If one of them has
+ * failed unseen, the record is retried: see {@link HoldfastClient}.
+ *
  * <p>In a group with a keyed order, the handlers of a key run one after the other. The next one does not wait until the cluster has stored
  * the accept, so after a crash several records of a key can come again, in order. Thread-safe.
  */
@@ -105,7 +108,7 @@ public final class QueueWorker implements AutoCloseable {
         this.consumer = consumer;
         this.window = window;
         this.processing = processing;
-        closer = new Closing(callbacks);
+        closer = new Closing(() -> callbacks.isCallback() || threads.contains(Thread.currentThread()));
         running = new AtomicInteger(threadCount);
         renewals = timer.scheduleWithFixedDelay(this::renew, RENEW_CHECK_MS, RENEW_CHECK_MS, TimeUnit.MILLISECONDS);
         for (int i = 0; i < threadCount; i++) {
@@ -150,7 +153,7 @@ public final class QueueWorker implements AutoCloseable {
             fail(HoldfastException.notApplied(
                     ErrorReason.INTERNAL, "look at the log of this process: the worker has failed: " + e));
         } finally {
-            if (running.decrementAndGet() == 0) {
+            if (running.decrementAndGet() == 0 && failure != null) {
                 consumer.close(); // releases the records that it has fetched in advance
             }
         }
@@ -213,8 +216,9 @@ public final class QueueWorker implements AutoCloseable {
     }
 
     /**
-     * Takes no more records, releases those whose handlers have not started, and waits at most 30 s for running handlers. If a handler
-     * calls this method, it returns at once. The record of a handler that runs for longer is delivered again when its lease expires.
+     * Takes no more records, releases those whose handlers have not started, and waits at most 30 s for running handlers and their
+     * results. A record that takes longer is delivered again when its lease expires. If one of its own handlers or a callback calls this
+     * method, it returns at once, because a handler may be waiting for the caller.
      */
     @Override
     public void close() {
@@ -236,6 +240,7 @@ public final class QueueWorker implements AutoCloseable {
                     thread.join(leftMs);
                 }
             }
+            consumer.awaitHeldAccepts(deadline);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

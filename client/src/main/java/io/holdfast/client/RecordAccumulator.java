@@ -30,6 +30,7 @@ final class RecordAccumulator {
     private final SendMemory memory;
     private final KeyPlacement placement;
     private final Supplier<SizeLimits> limits;
+    private final SendLedger ledger;
     private final BatchMemory batchMemory;
     private final Map<PartitionKey, PartitionBuffer> buffers = new HashMap<>();
     /** The buffer that got the last record. */
@@ -45,7 +46,9 @@ final class RecordAccumulator {
             ProducerIdentity identity,
             SendMemory memory,
             KeyPlacement placement,
-            Supplier<SizeLimits> limits) {
+            Supplier<SizeLimits> limits,
+            SendLedger ledger) {
+        this.ledger = ledger;
         this.limits = limits;
         this.settings = settings;
         this.identity = identity;
@@ -128,6 +131,9 @@ final class RecordAccumulator {
         PendingBatch batch = new PendingBatch(buffer, scheduled, settings.compression(), batchMemory, deadlineNanos);
         buffer.open(batch);
         unsettled.add(batch);
+        if (identity.transaction() == null) {
+            ledger.add(batch.results().answered());
+        }
         batch.results().settled().thenRun(() -> unsettled.remove(batch));
         return batch;
     }
@@ -159,6 +165,16 @@ final class RecordAccumulator {
     /** For each batch, a future that completes when the callbacks of all its records have run. It never completes with a failure. */
     List<CompletableFuture<Void>> unsettled() {
         return unsettled.stream().map(batch -> batch.results().settled()).toList();
+    }
+
+    /** The same as {@link #unsettled}, but the futures do not wait for callbacks. */
+    List<CompletableFuture<Void>> unanswered() {
+        return unsettled.stream().map(batch -> batch.results().answered()).toList();
+    }
+
+    /** Whether an acknowledgement or the close of the client waits for records. */
+    boolean isAwaited() {
+        return ledger.isAwaited();
     }
 
     /** Frees memory that was not needed lately. Call it regularly. */

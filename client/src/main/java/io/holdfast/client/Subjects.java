@@ -37,6 +37,7 @@ public final class Subjects {
     private final RoutingCache routes;
     private final ScheduledExecutorService timer;
     private final Callbacks callbacks;
+    private final SendLedger ledger;
     private final OpenParts consumers;
     private final MessageSender messages;
     /** Replies do not wait behind messages that a home must store. */
@@ -47,14 +48,16 @@ public final class Subjects {
             RoutingCache routes,
             ScheduledExecutorService timer,
             Callbacks callbacks,
+            SendLedger ledger,
             OpenParts consumers) {
+        this.ledger = ledger;
         this.calls = calls;
         this.routes = routes;
         this.timer = timer;
         this.callbacks = callbacks;
         this.consumers = consumers;
-        messages = new MessageSender(calls, callbacks, PENDING_BYTES_MAX);
-        replies = new MessageSender(calls, callbacks, PENDING_BYTES_MAX);
+        messages = new MessageSender(calls, callbacks, ledger, PENDING_BYTES_MAX);
+        replies = new MessageSender(calls, callbacks, ledger, PENDING_BYTES_MAX);
     }
 
     /**
@@ -81,7 +84,11 @@ public final class Subjects {
         return SubjectMessages.toProto(message);
     }
 
-    /** Waits until the futures of all earlier messages and replies are complete. It does not report their failures. */
+    /**
+     * Waits until all earlier messages and replies are acknowledged or have failed.
+     *
+     * @throws HoldfastException as {@link Producer#flush()} does
+     */
     public void flush() {
         flush(Timeouts.FOR_EVER);
     }
@@ -95,6 +102,7 @@ public final class Subjects {
         long deadline = Timeouts.deadline(timeout);
         messages.flush(deadline);
         replies.flush(deadline);
+        ledger.failures().report(sender -> sender == messages || sender == replies);
     }
 
     /** Subscribes to new messages; see {@link #subscribe(SubscriptionSettings, SubscriptionListener)}. */
@@ -183,7 +191,7 @@ public final class Subjects {
 
     /** Answers the requests of a subscription. Returns when it is subscribed. */
     public Responder serve(SubscriptionSettings settings, Responder.Handler handler) {
-        Responder responder = new Responder(subscribe(settings), handler, this::reply, callbacks);
+        Responder responder = new Responder(subscribe(settings), handler, this::reply, callbacks, ledger);
         responder.start();
         consumers.add(responder::isClosed, left -> responder.close(Timeouts.min(left, Responder.CLOSE_PATIENCE)));
         return responder;

@@ -109,6 +109,7 @@ public final class Transaction implements AutoCloseable {
             throw HoldfastException.notApplied(
                     ErrorReason.LEASE_LOST, "settle a record only once: it is settled, or a transaction has had it");
         }
+        consumer.awaitResultsOf(deliveries);
         QueueSettings queue = consumer.settings();
         producer.accepts()
                 .stage(
@@ -121,7 +122,10 @@ public final class Transaction implements AutoCloseable {
 
     /** The same as {@link #accept(QueueDelivery)} for records that {@link QueueLeases#poll} has returned, in any process. */
     public void accept(QueueLeases from, Collection<LeaseToken> leases) {
-        stage(() -> producer.accepts().stage(sends, from.topic(), from.group(), List.copyOf(leases)));
+        stage(() -> {
+            from.awaitResultsOf(leases);
+            producer.accepts().stage(sends, from.topic(), from.group(), List.copyOf(leases));
+        });
     }
 
     private void stage(Runnable request) {

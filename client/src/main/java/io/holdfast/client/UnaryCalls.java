@@ -88,7 +88,7 @@ final class UnaryCalls {
      * @param first address to ask first; null if the order does not matter
      */
     <T> T call(boolean repeatable, @Nullable String first, Function<Channel, T> request) {
-        long deadline = System.nanoTime() + timeoutNanos();
+        long deadline = System.nanoTime() + Timeouts.min(timeout, timeLeft()).toNanos();
         String better = first;
         boolean maybeDone = false;
         HoldfastException refusal = null;
@@ -174,12 +174,10 @@ final class UnaryCalls {
         return !isUnreachable(failure) && failure.getStatus().getCode() != io.grpc.Status.Code.DEADLINE_EXCEEDED;
     }
 
-    /** The timeout, or the time that the gRPC context leaves, if that is less: see {@link #within}. */
-    private long timeoutNanos() {
+    /** The time that the gRPC context leaves: see {@link #within}. */
+    static Duration timeLeft() {
         io.grpc.Deadline deadline = io.grpc.Context.current().getDeadline();
-        return deadline == null
-                ? timeout.toNanos()
-                : Math.min(timeout.toNanos(), deadline.timeRemaining(TimeUnit.NANOSECONDS));
+        return deadline == null ? Timeouts.FOR_EVER : Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS));
     }
 
     /** Runs code whose calls together take at most this time. */

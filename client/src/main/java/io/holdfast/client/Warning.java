@@ -1,6 +1,5 @@
 package io.holdfast.client;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,14 +16,6 @@ final class Warning {
 
     Warning(String what) {
         this.what = what;
-    }
-
-    /** Fails a future. Logs the failure unless a thread or a further step waits for the future. */
-    void fail(CompletableFuture<?> result, HoldfastException failure) {
-        if (result.getNumberOfDependents() == 0) {
-            log(failure);
-        }
-        result.completeExceptionally(failure);
     }
 
     /** Has no effect without a failure. Only a failure of users' code gets its stack trace. */

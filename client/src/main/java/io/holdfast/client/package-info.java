@@ -20,6 +20,8 @@
  * <p>A client closes all that it created ({@code OpenParts}): consumers first and producers last, because handlers send records. It waits
  * for a limited time, since failing at once would give an unknown outcome to records that could be stored.
  *
+ * <p>Whatever acknowledges an input first asks {@code SendLedger} whether the results of the input are stored.
+ *
  * <p>A queue consumer that closes first ends its stream, and then releases its records over a second stream without credit. Otherwise the
  * node would lease them to it again. A node releases nothing when a connection breaks, because the client may still be processing.
  *

@@ -18,8 +18,7 @@ class BatchResultsTest {
         for (int i = 0; i < 3; i++) {
             results.add((position, failure) -> positions.add(position));
         }
-        results.succeed(
-                BatchStored.newBuilder().setAlreadyStored(1).setFirstOffset(70).build());
+        results.stored(BatchStored.newBuilder().setAlreadyStored(1).setFirstOffset(70).build()).run();
         assertThat(positions)
                 .containsExactly(
                         new RecordPosition("orders", 3, -1, 0, true, ""),
@@ -33,7 +32,7 @@ class BatchResultsTest {
             throw new AssertionError("expected by the test");
         });
         results.add((position, failure) -> positions.add(position));
-        results.succeed(BatchStored.getDefaultInstance());
+        results.stored(BatchStored.getDefaultInstance()).run();
         assertThat(positions).hasSize(1);
         assertThat(results.settled()).isCompleted();
     }

@@ -96,7 +96,7 @@ class ClosingTest {
         Producer producer = client.newProducer(BRIEF);
         CompletableFuture<RecordPosition> sent = send(producer);
 
-        client.close();
+        assertThatThrownBy(client::close).isInstanceOf(HoldfastException.class);
         producer.close();
 
         assertThat(sent).isCompletedExceptionally();
@@ -124,7 +124,7 @@ class ClosingTest {
         CompletableFuture<RecordPosition> sent = send(producer);
 
         assertThat(await(arrived)).isTrue();
-        producer.close(Duration.ZERO);
+        assertThatThrownBy(() -> producer.close(Duration.ZERO)).hasMessageContaining("closed");
 
         assertThatThrownBy(sent::join)
                 .cause()
@@ -145,6 +145,7 @@ class ClosingTest {
     void shouldCloseFromSeveralThreads() {
         Producer producer = client.newProducer(BRIEF);
         CompletableFuture<RecordPosition> sent = send(producer);
+        sent.exceptionally(failure -> null);
         List<CompletableFuture<Void>> closed = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             closed.add(CompletableFuture.runAsync(producer::close, ClosingTest::thread));

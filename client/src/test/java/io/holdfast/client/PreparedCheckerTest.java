@@ -43,6 +43,23 @@ class PreparedCheckerTest {
     }
 
     @Test
+    void shouldNotDecideAfterASendOfTheHandlerHasFailed() throws Exception {
+        try (AskingNode node = new AskingNode();
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            client.newPreparedChecker("shop", record -> {
+                if (record.messageId().equals("sends")) {
+                    client.subjects().publish(Message.of("a", "the node refuses this"));
+                }
+                return PreparedOutcome.COMMIT;
+            });
+
+            watched.take().ask("sends", "other");
+
+            assertThat(decisions.take()).isEqualTo("commit other");
+        }
+    }
+
+    @Test
     void shouldMoveToAnotherNodeAndEndWithItsClient() throws Exception {
         PreparedChecker checker;
         try (AskingNode first = new AskingNode();

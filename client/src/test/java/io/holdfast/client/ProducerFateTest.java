@@ -109,6 +109,7 @@ class ProducerFateTest {
                     routes,
                     timer,
                     callbacks,
+                    new SendLedger(),
                     new UnaryCalls(connections, LONG),
                     new TopicCheck(connections))) {
                 send(producer).join();
@@ -371,15 +372,15 @@ class ProducerFateTest {
     }
 
     @Test
-    void shouldRefuseToFlushInACallback() {
+    void shouldFlushInACallbackWithoutWaitingForItself() {
         node.publish = ProducerFateTest::store;
         try (Producer producer = client.newProducer()) {
-            CompletableFuture<Throwable> refusal = new CompletableFuture<>();
+            CompletableFuture<Throwable> thrown = new CompletableFuture<>();
             producer.send(
                     ProducerRecord.of("t", null, new byte[1]),
-                    (at, failure) -> refusal.complete(catchThrowable(producer::flush)));
+                    (at, failure) -> thrown.complete(catchThrowable(producer::flush)));
 
-            assertThat(refusal).succeedsWithin(LONG).isInstanceOf(IllegalStateException.class);
+            assertThat(thrown).succeedsWithin(LONG).isNull();
         }
     }
 

@@ -36,7 +36,7 @@ class SilentNodeTest {
                 .connectTimeout(Duration.ofMillis(500))
                 .requestTimeout(Duration.ofMinutes(1))
                 .build())) {
-            client.subjects().publish(Message.of("a.b", "x"));
+            client.subjects().publish(Message.of("a.b", "x")).exceptionally(unanswered -> null);
 
             var call = next(node.subjects.published);
             call.to().onCompleted();

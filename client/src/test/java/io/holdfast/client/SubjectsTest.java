@@ -81,7 +81,7 @@ class SubjectsTest {
                 MessageResult.newBuilder()
                         .setStored(StoredAt.newBuilder().setTopic("t").setOffset(7))
                         .build());
-        subjects.flush();
+        assertThatThrownBy(subjects::flush).hasMessageContaining("refused");
 
         assertThat(shared.request().getRecordsList())
                 .extracting(Record::getSubject)
@@ -113,7 +113,7 @@ class SubjectsTest {
         Message large = Message.of("a.1", new byte[20 << 20]);
         subjects.publish(Message.of("a.0", "x"));
         var blocking = next(node.subjects.published);
-        subjects.publish(large);
+        subjects.publish(large).exceptionally(tooLarge -> null);
 
         Thread.currentThread().interrupt(); // ends the wait, and has no effect without one
         assertThatThrownBy(() -> subjects.publish(large)).hasMessage("interrupted");

@@ -82,7 +82,7 @@ class TimeoutsTest {
         HoldfastException refusal;
 
         do {
-            refusal = catchThrowableOfType(HoldfastException.class, () -> producer.send(RECORD, Duration.ZERO));
+            refusal = catchThrowableOfType(HoldfastException.class, () -> producer.send(RECORD, Duration.ZERO).exceptionally(closed -> null));
             assertThat(refusal == null || refusal.outcome() == WriteOutcome.NOT_APPLIED)
                     .isTrue();
             Thread.sleep(10);
@@ -111,7 +111,7 @@ class TimeoutsTest {
 
     @Test
     void shouldEndAFlushOfMessages() {
-        client.subjects().publish(Message.of("a", "b"));
+        client.subjects().publish(Message.of("a", "b")).exceptionally(closed -> null);
 
         assertFails(() -> client.subjects().flush(SHORT), ErrorReason.DEADLINE_EXPIRED);
     }
@@ -120,7 +120,7 @@ class TimeoutsTest {
     void shouldFailTheRecordsOfAClientThatClosesAtOnce() {
         CompletableFuture<RecordPosition> result = client.newProducer(PATIENT).send(RECORD);
 
-        client.close(SHORT);
+        assertThatThrownBy(() -> client.close(SHORT)).hasMessageContaining("closed");
 
         assertThatThrownBy(result::join).hasMessageContaining("closed");
     }

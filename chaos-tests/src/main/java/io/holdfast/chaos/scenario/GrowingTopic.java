@@ -62,15 +62,14 @@ final class GrowingTopic implements AutoCloseable {
 
     /** Sends a record to each partition that grows. Returns whether all are stored. */
     private boolean write() {
-        List<CompletableFuture<?>> sends = new ArrayList<>();
+        List<CompletableFuture<Boolean>> sends = new ArrayList<>();
         for (TopicPartition partition : growing) {
             byte[] value = new byte[random.nextInt(RECORD_BYTES_MAX)];
             random.nextBytes(value);
-            sends.add(producer.send(ProducerRecord.of(NAME, partition.partition(), null, value)));
+            sends.add(producer.send(ProducerRecord.of(NAME, partition.partition(), null, value))
+.handle((position, failure) -> failure == null));
         }
-        return CompletableFuture.allOf(sends.toArray(CompletableFuture<?>[]::new))
-                .handle((ok, failure) -> failure == null)
-                .join();
+        return sends.stream().filter(CompletableFuture::join).count() == sends.size();
     }
 
     /** Returns the number of replicas that have moved. Fails if there is none, or if one has moved back. */
