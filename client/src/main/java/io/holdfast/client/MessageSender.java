@@ -34,6 +34,7 @@ final class MessageSender {
 
     private final UnaryCalls calls;
     private final Callbacks callbacks;
+    private final SendLedger ledger;
     private final long bytesMax;
     private final Warning unpublished = new Warning("a message may not have been published");
     private final Deque<Pending> waiting = new ArrayDeque<>();
@@ -46,9 +47,14 @@ final class MessageSender {
     private boolean closed;
 
     private record Pending(
-            Record record, long bytes, long sinceNanos, CompletableFuture<Optional<RecordPosition>> result) {}
+            Record record,
+            long bytes,
+            long sinceNanos,
+            CompletableFuture<Void> answered,
+            SendFuture<Optional<RecordPosition>> result) {}
 
-    MessageSender(UnaryCalls calls, Callbacks callbacks, long bytesMax) {
+    MessageSender(UnaryCalls calls, Callbacks callbacks, SendLedger ledger, long bytesMax) {
+        this.ledger = ledger;
         this.calls = calls;
         this.callbacks = callbacks;
         this.bytesMax = bytesMax;
@@ -57,7 +63,7 @@ final class MessageSender {
     /** Waits for memory, at most for this time. */
     synchronized CompletableFuture<Optional<RecordPosition>> send(Record record, Duration wait) {
         long bytes = record.getSerializedSize() + OVERHEAD_BYTES * (1L + record.getHeadersCount());
-        if (!await(() -> closed || heldBytes == 0 || heldBytes + bytes <= bytesMax, wait)) {
+        if (!awaitRoomFor(bytes, wait)) {
             throw HoldfastException.notApplied(
                     ErrorReason.OVERLOADED,
                     "publish more slowly: " + heldBytes + " bytes of earlier messages still wait for the cluster");
@@ -65,7 +71,8 @@ final class MessageSender {
         if (closed) {
             throw OpenParts.closed();
         }
-        Pending message = new Pending(record, bytes, System.nanoTime(), new CompletableFuture<>());
+        Pending message = new Pending(record, bytes, System.nanoTime(), new CompletableFuture<>(), new SendFuture<>(ledger, this, unpublished));
+        ledger.add(message.answered);
         waiting.add(message);
         heldBytes += bytes;
         accepted++;
@@ -78,6 +85,14 @@ final class MessageSender {
             notifyAll();
         }
         return message.result;
+    }
+
+    private boolean awaitRoomFor(long bytes, Duration wait) {
+        try {
+            return await(() -> closed || heldBytes == 0 || heldBytes + bytes <= bytesMax, wait);
+        } catch (HoldfastException interrupted) {
+            throw HoldfastException.notApplied(ErrorReason.UNAVAILABLE, "interrupted"); // the message is not queued
+        }
     }
 
     private void run() {
@@ -169,7 +184,8 @@ final class MessageSender {
     }
 
     private void fail(Pending message, HoldfastException failure) {
-        complete(message, () -> unpublished.fail(message.result, failure));
+        message.result.failing(failure);
+        complete(message, () -> message.result.fail(failure));
     }
 
     private synchronized void complete(Pending message, Runnable completion) {
@@ -177,6 +193,7 @@ final class MessageSender {
             release(message);
             completion.run();
         });
+        message.answered.complete(null);
         answered++;
         notifyAll();
     }
@@ -186,11 +203,11 @@ final class MessageSender {
         notifyAll();
     }
 
-    /** Waits until all earlier messages have their results. Their futures are then complete, unless the caller may be a callback. */
+    /** Waits until all earlier messages have their results. Their futures are then complete, unless the caller is a callback. */
     synchronized void flush(long deadline) {
         long earlier = accepted;
         if (!await(() -> answered >= earlier, Timeouts.left(deadline))
-                || (earlier > 0 && !callbacks.isUserCode() && !awaitCallbacks(deadline))) {
+                || (earlier > 0 && !callbacks.isCallback() && !awaitCallbacks(deadline))) {
             throw new HoldfastException(
                     ErrorReason.DEADLINE_EXPIRED,
                     WriteOutcome.UNKNOWN,
@@ -231,7 +248,7 @@ final class MessageSender {
                 TimeUnit.NANOSECONDS.timedWait(this, left);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw HoldfastException.notApplied(ErrorReason.UNAVAILABLE, "interrupted");
+                throw HoldfastException.interruptedInDoubt();
             }
         }
         return true;

@@ -88,7 +88,7 @@ final class UnaryCalls {
      * @param first address to ask first; null if the order does not matter
      */
     <T> T call(boolean repeatable, @Nullable String first, Function<Channel, T> request) {
-        long deadline = System.nanoTime() + timeoutNanos();
+        long deadline = System.nanoTime() + Timeouts.min(timeout, timeLeft()).toNanos();
         String better = first;
         boolean maybeDone = false;
         HoldfastException refusal = null;
@@ -100,6 +100,8 @@ final class UnaryCalls {
             } catch (RejectedExecutionException e) { // the threads of a closed client have ended
                 HoldfastException end = OpenParts.closed();
                 throw maybeDone ? end.afterUnknown() : end;
+            } catch (HoldfastException e) {
+                throw maybeDone ? e.afterUnknown() : e;
             } catch (StatusRuntimeException e) {
                 if (e.getStatus().getCode() == io.grpc.Status.Code.UNIMPLEMENTED) {
                     throw maybeDone ? tooOld(address, e).afterUnknown() : tooOld(address, e);
@@ -121,7 +123,7 @@ final class UnaryCalls {
                 refusal = isRefusal(e) ? failure : refusal;
                 better = null;
                 connections.retryNow(preferredOf(addresses));
-                pause();
+                pause(maybeDone);
             }
         }
     }
@@ -172,12 +174,10 @@ final class UnaryCalls {
         return !isUnreachable(failure) && failure.getStatus().getCode() != io.grpc.Status.Code.DEADLINE_EXCEEDED;
     }
 
-    /** The timeout, or the time that the gRPC context leaves, if that is less: see {@link #within}. */
-    private long timeoutNanos() {
+    /** The time that the gRPC context leaves: see {@link #within}. */
+    static Duration timeLeft() {
         io.grpc.Deadline deadline = io.grpc.Context.current().getDeadline();
-        return deadline == null
-                ? timeout.toNanos()
-                : Math.min(timeout.toNanos(), deadline.timeRemaining(TimeUnit.NANOSECONDS));
+        return deadline == null ? Timeouts.FOR_EVER : Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS));
     }
 
     /** Runs code whose calls together take at most this time. */
@@ -205,13 +205,20 @@ final class UnaryCalls {
         preferred.incrementAndGet();
     }
 
-    /** Waits before the next attempt. */
+    /** Waits before the next attempt of a call that has changed nothing. */
     static void pause() {
+        pause(false);
+    }
+
+    /** @param maybeDone whether an earlier attempt may have been carried out */
+    static void pause(boolean maybeDone) {
         try {
             Thread.sleep(RETRY_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw HoldfastException.notApplied(ErrorReason.UNAVAILABLE, "interrupted");
+            throw maybeDone
+                    ? HoldfastException.interruptedInDoubt()
+                    : HoldfastException.notApplied(ErrorReason.UNAVAILABLE, "interrupted");
         }
     }
 }
