@@ -8,7 +8,7 @@ import { explain } from '../lib/page.js';
 import { badge, empty, table } from '../lib/table.js';
 
 const ACTIONS = ['DESCRIBE', 'PUBLISH', 'CONSUME', 'CREATE', 'ALTER', 'DELETE', 'OPERATE'];
-const TYPES = ['TOPIC', 'GROUP', 'PRODUCER', 'SUBJECT', 'EXCHANGE', 'CLUSTER'];
+const TYPES = ['TOPIC', 'GROUP', 'PRODUCER', 'SUBJECT', 'EXCHANGE', 'QUEUE', 'CLUSTER'];
 
 /** Users, and what they may do. @param {import('../lib/page.js').Page} page */
 export default function open(page) {
@@ -70,14 +70,15 @@ export default function open(page) {
 const needFields = html`
   <label>Action <select name="action">${ACTIONS.map((one) => html`<option value=${one}>${words(one)}</option>`)}</select></label>
   <label>Resource <select name="resourceType">${TYPES.map((one) => html`<option value=${one}>${words(one)}</option>`)}</select></label>
-  <label>Name <input name="resource" placeholder="a name, a prefix with *, a filter of subjects, or NAMESPACE/EXCHANGE" autocomplete="off"></label>`;
+  <label>Name <input name="resource" placeholder="a name, a prefix with *, a filter of subjects, or NAMESPACE/NAME" autocomplete="off"></label>`;
 
 /** The arguments of the command line for a permission. */
 function permissionCommand(verb, { grantee = 'USER', action = 'DESCRIBE', resourceType = 'TOPIC', resource = 'TOPIC' }) {
   const words = ['permission', verb, grantee, action.toLowerCase()];
-  if (resourceType === 'EXCHANGE') { // NAMESPACE/NAME, or * for all
+  if (resourceType === 'EXCHANGE' || resourceType === 'QUEUE') { // NAMESPACE/NAME, or * for all
     const [namespace, ...name] = resource === '*' ? ['*', '*'] : resource.split('/');
-    return holdfast(words, { exchange: name.join('/') || 'NAME', namespace: namespace.replaceAll('%2F', '/').replaceAll('%25', '%') });
+    return holdfast(words, {
+      [resourceType.toLowerCase()]: name.join('/') || 'NAME', namespace: namespace.replaceAll('%2F', '/').replaceAll('%25', '%') });
   }
   return resourceType === 'TOPIC' ? holdfast([...words, resource])
     : holdfast(words, { [resourceType.toLowerCase()]: resourceType === 'CLUSTER' ? true : resource });

@@ -3,7 +3,11 @@ package io.holdfast.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.chaos.gateway.AuditLines;
+import io.holdfast.client.Permission.Action;
+import io.holdfast.client.Permission.ResourceType;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -88,6 +92,84 @@ class ExchangePermissionsIT extends HealthyCluster {
                 "create group declared");
         assertNeeds("/v1/exchanges:publish", "{'routingKey': 'salaries'}", "publish topic salaries");
         assertNeeds("/v1/queues/salaries:purge", "{}", "consume group declared");
+    }
+
+    private void grantAllQueues() {
+        for (String action : List.of("create", "delete", "publish", "consume", "alter")) {
+            grant(action + " queue /*");
+        }
+    }
+
+    private int status(String method, String path) {
+        return user.send(method, 1, path, "", "").status();
+    }
+
+    @Test
+    void shouldOpenQueuesWithTheirTopicsGroupsAndDeadLetters() {
+        grantAllQueues();
+
+        assertNeeds("/v1/queues", "{'declaration': {'name': 'own', 'arguments': {'x-dead-letter-exchange': ''}}}");
+        assertNeeds("/v1/exchanges:publish", "{'routingKey': 'own'}");
+        assertNeeds("/v1/queues/own:purge", "{}");
+        assertNeeds("/v1/topics/own/queueGroups/declared/deadLetters:count", "{}");
+        assertThat(status("GET", "/v1/topics/own/queueGroups/declared")).isEqualTo(200);
+        assertThat(status("DELETE", "/v1/queues/own")).isEqualTo(200);
+
+        client.topics().create("own", 1, 1);
+        assertThat(status("GET", "/v1/topics/own")).as("a later topic").isEqualTo(403);
+    }
+
+    @Test
+    void shouldOpenNoOtherTopicToPermissionsOnQueues() {
+        client.topics().create("payments", 1, 1);
+        prepare("/v1/topics/payments/queueGroups", "{'name': 'audit'}");
+        grantAllQueues();
+
+        for (String queue : List.of("payments", "payments::audit", "holdfast-mqtt", "holdfast-schemas")) {
+            String declaration = "{'declaration': {'name': '" + queue + "', 'durable': true}, 'ownTopic': true}";
+            assertThat(post(user, "/v1/queues", declaration).status()).as(queue).isEqualTo(403);
+        }
+        assertThat(post(user, "/v1/topics", "{'name': 'unborn'}").status()).isEqualTo(403);
+
+        prepare("/v1/queues", "{'declaration': {'name': 'payments', 'durable': true}}");
+        assertThat(status("GET", "/v1/topics/payments/partitions/0/records?start=earliest"))
+                .isEqualTo(403);
+        assertThat(status("DELETE", "/v1/topics/payments")).isEqualTo(403);
+        assertThat(post(user, "/v1/exchanges:publish", "{'routingKey': 'payments'}")
+                        .status())
+                .isEqualTo(403);
+        grant("consume topic payments");
+        assertThat(status("GET", "/v1/topics/payments/queueGroups/declared")).isEqualTo(403);
+    }
+
+    /** Version 0.4 stored {@code --queue} as these permissions on topics and on the group. */
+    @Test
+    void shouldGiveNoMoreThanBeforeForThePermissionsOfVersion04() {
+        for (String queue : List.of("old", "older", "kept")) {
+            prepare("/v1/queues", "{'declaration': {'name': '" + queue + "', 'durable': true}}");
+        }
+        client.topics().create("kept.plain", 1, 1);
+        grant("consume topic old");
+        grant("publish topic kept*");
+        assertNeeds("/v1/queues/old:purge", "{}", "consume group declared");
+
+        List<String> allowed = new ArrayList<>();
+        for (String resource : List.of("old", "older", "old.declared.dlq", "kept", "kept.plain", "declared", "*")) {
+            for (ResourceType type : List.of(ResourceType.TOPIC, ResourceType.GROUP)) {
+                EnumSet.complementOf(EnumSet.of(Action.DESCRIBE)).stream()
+                        .filter(action -> client.security()
+                                .check(name, action, type, resource)
+                                .isAllowed())
+                        .forEach(action -> allowed.add(action + " " + type + " " + resource));
+            }
+        }
+
+        assertThat(allowed)
+                .containsExactly(
+                        "CONSUME TOPIC old",
+                        "PUBLISH TOPIC kept",
+                        "PUBLISH TOPIC kept.plain",
+                        "CONSUME GROUP declared");
     }
 
     @Test

@@ -37,7 +37,7 @@ class UserCopiesIT {
           salaries: {}
         roles:
           shop:
-            permissions: [publish topic orders, consume group billing team]
+            permissions: [publish topic orders, consume group billing team, publish queue /sal*]
           sso.writers:
             permissions: publish topic orders
         users:
@@ -163,7 +163,8 @@ class UserCopiesIT {
         assertThat(apply(first, 0, change))
                 .contains(
                         "update user billing, publish-rate 1048576 -> none, roles [shop] -> none, grant publish topic orders")
-                .contains("update role shop, revoke consume group billing team, revoke publish topic orders");
+                .contains(
+                        "update role shop, revoke consume group billing team, revoke publish queue /sal*, revoke publish topic orders");
         assertThat(first.names()).contains("intern").doesNotContain("role:shop");
         assertAllLogIn(first);
 

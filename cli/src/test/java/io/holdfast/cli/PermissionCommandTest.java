@@ -54,11 +54,20 @@ class PermissionCommandTest {
 
             run(0, at, "permission", "grant", "billing", "consume", "--exchange=in", "--queue=a b*", "--vhost=x/y");
             assertThat(run(0, at, "permission", "list", "billing"))
-                    .contains("exchange x%2Fy/in", "topic _ns.x_-2Fy.a_-20b*", "consume group declared");
+                    .contains("exchange x%2Fy/in", "queue x%2Fy/a b*")
+                    .doesNotContain("_ns", "declared");
             run(0, at, "permission", "check", "billing", "consume", "--queue=a bc", "--vhost=x/y");
             run(1, at, "permission", "check", "billing", "consume", "--exchange=in");
             run(2, at, "permission", "grant", "billing", "consume", "orders", "--vhost=x/y");
-            run(2, at, "permission", "grant", "billing", "consume", "--queue=*", "--vhost=*");
+            run(2, at, "permission", "grant", "billing", "consume", "--queue=a", "--vhost=*");
+
+            run(0, at, "permission", "grant", "billing", "delete", "--queue=*");
+            run(0, at, "topic", "create", "payments");
+            run(0, at, "permission", "check", "billing", "delete", "--queue=jobs");
+            run(1, at, "permission", "check", "billing", "delete", "payments");
+            run(0, at, "permission", "grant", "billing", "delete", "*"); // as version 0.4 stored --queue
+            run(0, at, "permission", "revoke", "billing", "delete", "--queue=*");
+            assertThat(run(0, at, "permission", "list", "billing")).doesNotContain("delete");
 
             String secret = run(0, at, "user", "create-key", "billing", "--description", "nightly job");
             assertThat(run(0, at, "user", "list")).contains("nightly job").doesNotContain(secret.strip());

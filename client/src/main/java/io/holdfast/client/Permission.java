@@ -35,6 +35,8 @@ public record Permission(String grantee, Action action, ResourceType type, Strin
         /** Subjects: PUBLISH to them, subscribe to them (CONSUME), or list them in a topic (CREATE). */
         SUBJECT,
         /** Exchanges, as {@code /NAME} or {@code NAMESPACE/NAME}: PUBLISH to them, or bind queues to them (CONSUME). */
-        EXCHANGE
+        EXCHANGE,
+        /** Declared queues, named as exchanges are. A queue includes the topic that it owns, its group and its dead letters. */
+        QUEUE
     }
 }

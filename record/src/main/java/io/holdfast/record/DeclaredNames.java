@@ -6,6 +6,7 @@ import com.google.common.hash.Hashing;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The names that declared queues and exchanges have among topics and permissions.
@@ -125,9 +126,20 @@ public final class DeclaredNames {
                 : topic(namespace, pattern);
     }
 
-    /** The resource of a permission on an exchange. */
+    /** The resource of a permission on an exchange. That of a queue has the same form. */
     public static String exchange(String namespace, String exchange) {
         return (namespace.equals(ROOT) ? "" : namespace.replace("%", "%25").replace("/", "%2F")) + "/" + exchange;
+    }
+
+    /** Reverses {@link #exchange}; null if the resource names no namespace. */
+    public static @Nullable QueueAddress address(String resource) {
+        int slash = resource.indexOf('/');
+        return slash < 0
+                ? null
+                : new QueueAddress(
+                        namespace(
+                                resource.substring(0, slash).replace("%2F", "/").replace("%25", "%")),
+                        resource.substring(slash + 1));
     }
 
     static String escaped(String name, boolean keepsDots, boolean isReserved) {

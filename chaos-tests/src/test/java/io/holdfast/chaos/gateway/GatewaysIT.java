@@ -203,8 +203,9 @@ class GatewaysIT {
             List<Action> actions = type == ResourceType.SUBJECT
                     ? List.of(Action.PUBLISH, Action.CONSUME, Action.CREATE)
                     : List.of(Action.values());
+            boolean mayCover = type == missing.type() || type == ResourceType.QUEUE;
             for (Action action : actions) {
-                if (type != missing.type() || (action != missing.action() && missing.action() != Action.DESCRIBE)) {
+                if (!mayCover || (action != missing.action() && missing.action() != Action.DESCRIBE)) {
                     others.add(new Need(action, type).of(user, name));
                 }
             }

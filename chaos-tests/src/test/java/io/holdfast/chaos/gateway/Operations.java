@@ -28,7 +28,7 @@ final class Operations {
         Permission of(String user, String name) {
             String resource = switch (type) {
                 case CLUSTER -> "";
-                case EXCHANGE -> "/" + name;
+                case EXCHANGE, QUEUE -> "/" + name;
                 default -> name;
             };
             return new Permission(user, action, type, resource);

@@ -13,6 +13,7 @@ import io.holdfast.record.DeclaredNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,16 +62,16 @@ public final class PermissionCommand extends CommandGroup {
 
         @Option(
                 names = "--queue",
-                description = "Declared queues: name, or prefix that ends with *. It stands for their topics, and with"
-                        + " consume also for the group " + DeclaredNames.GROUP + ", which revoke leaves.")
+                description = "Declared queues: name, or prefix that ends with *. It includes the topics that they own,"
+                        + " their groups and their dead letters, and no other topic.")
         @Nullable
         String queue;
 
         @Option(
                 names = {"--namespace", "--vhost"},
                 paramLabel = "NAME",
-                description = "The namespace of --exchange and --queue. Default: /. With '*', --exchange '*' stands for"
-                        + " the exchanges of all namespaces.")
+                description = "The namespace of --exchange and --queue. Default: /. With '*', the name '*' stands for"
+                        + " the exchanges or queues of all namespaces.")
         String namespace = DeclaredNames.ROOT;
 
         @Option(names = "--cluster", description = "The cluster: nodes, users and permissions.")
@@ -123,8 +124,9 @@ public final class PermissionCommand extends CommandGroup {
     private List<Permission> ofDeclarations(String grantee, Action action, Resources named) {
         String namespace = DeclaredNames.namespace(named.namespace);
         boolean isAll = namespace.equals("*");
-        if (isAll && (named.queue != null || !"*".equals(named.exchange))) {
-            throw new ParameterException(spec.commandLine(), "name one namespace: '*' is only for --exchange '*'");
+        if (isAll && !Stream.of(named.exchange, named.queue).allMatch(name -> name == null || name.equals("*"))) {
+            throw new ParameterException(
+                    spec.commandLine(), "name one namespace: '*' is only for --exchange '*' and --queue '*'");
         }
         if (!namespace.equals(DeclaredNames.ROOT) && named.exchange == null && named.queue == null) {
             throw new ParameterException(spec.commandLine(), "give --exchange or --queue with --namespace");
@@ -135,19 +137,27 @@ public final class PermissionCommand extends CommandGroup {
             permissions.add(new Permission(grantee, action, ResourceType.EXCHANGE, resource));
         }
         if (named.queue != null) {
-            permissions.add(
-                    new Permission(grantee, action, ResourceType.TOPIC, DeclaredNames.topics(namespace, named.queue)));
+            String resource = isAll ? "*" : DeclaredNames.exchange(namespace, named.queue);
+            permissions.add(new Permission(grantee, action, ResourceType.QUEUE, resource));
         }
         return permissions;
     }
 
-    /** To consume from a declared queue also needs the group that all such queues share. */
-    private List<Permission> withGroupOfQueues(Grant grant) {
-        List<Permission> permissions = permissions(grant);
-        if (grant.queue != null && grant.action == Action.CONSUME) {
-            permissions.add(new Permission(grant.grantee, grant.action, ResourceType.GROUP, DeclaredNames.GROUP));
+    /** A permission on the topics of the same names opens the queues too, and version 0.4 stored --queue in that form. */
+    private static List<Permission> asHeld(HoldfastClient client, Permission permission) {
+        DeclaredNames.QueueAddress queue =
+                permission.type() == ResourceType.QUEUE ? DeclaredNames.address(permission.resource()) : null;
+        if (queue == null) {
+            return List.of(permission);
         }
-        return permissions;
+        Permission ofTopics = new Permission(
+                permission.grantee(),
+                permission.action(),
+                ResourceType.TOPIC,
+                DeclaredNames.topics(queue.namespace(), queue.name()));
+        return client.security().permissions(permission.grantee()).stream()
+                .filter(held -> held.equals(permission) || held.equals(ofTopics))
+                .toList();
     }
 
     private static String text(Permission permission) {
@@ -168,7 +178,7 @@ public final class PermissionCommand extends CommandGroup {
                 "  holdfast permission grant role:operators operate --cluster"
             })
     int grant(@Mixin ConnectOptions connect, @Mixin Grant grant) {
-        List<Permission> permissions = withGroupOfQueues(grant);
+        List<Permission> permissions = permissions(grant);
         try (HoldfastClient client = connect.connect()) {
             client.security().grant(permissions);
             permissions.forEach(one -> Output.line(one.grantee() + " may " + text(one)));
@@ -176,12 +186,20 @@ public final class PermissionCommand extends CommandGroup {
         return 0;
     }
 
-    @Command(description = "Revokes a permission. Give it as it was granted.")
+    @Command(
+            description =
+                    "Revokes a permission. Give it as it was granted. --queue also revokes the permission on the topics with the"
+                            + " same name or prefix.")
     int revoke(@Mixin ConnectOptions connect, @Mixin Grant grant) {
         List<Permission> permissions = permissions(grant);
         try (HoldfastClient client = connect.connect()) {
-            client.security().revoke(permissions);
-            permissions.forEach(one -> Output.line(one.grantee() + " has no permission any more to " + text(one)));
+            List<Permission> revoked = permissions.stream()
+                    .flatMap(one -> asHeld(client, one).stream())
+                    .toList();
+            client.security().revoke(revoked);
+            Stream.concat(permissions.stream(), revoked.stream())
+                    .distinct()
+                    .forEach(one -> Output.line(one.grantee() + " has no permission any more to " + text(one)));
         }
         return 0;
     }
@@ -226,7 +244,7 @@ public final class PermissionCommand extends CommandGroup {
 
     @Command(description = "Says whether a user may do something, and why. Exit code 1 if not.")
     int check(@Mixin ConnectOptions connect, @Mixin Grant grant) {
-        List<Permission> wanted = withGroupOfQueues(grant);
+        List<Permission> wanted = permissions(grant);
         boolean isAllowed = true;
         try (HoldfastClient client = connect.connect()) {
             for (Permission one : wanted) {

@@ -198,8 +198,8 @@ public final class AccessControl {
 
     /** Whether a list may show what a group does in a topic. Groups of different topics and users can have the same name. */
     public boolean maySeeGroup(Principal principal, String topic, String group) {
-        return maySee(principal, ResourceType.RESOURCE_TYPE_GROUP, group)
-                && maySee(principal, ResourceType.RESOURCE_TYPE_TOPIC, topic);
+        Need ofTopic = Need.topic(Action.ACTION_DESCRIBE, topic);
+        return may(principal, Need.group(Action.ACTION_DESCRIBE, group, ofTopic)) && may(principal, ofTopic);
     }
 
     /** Whether the principal has a permission, or needs none. Not for refusing a request: it writes no audit line. */
@@ -257,7 +257,7 @@ public final class AccessControl {
         if (isForReplies) {
             return new Decision(true, "every user may " + need + ": it is for replies");
         }
-        Permission found = find(users, user, permission -> allows(permission, name, need));
+        Permission found = find(users, user, permission -> allows(image, permission, name, need));
         if (found == null) {
             return new Decision(false, "ask an administrator for the permission: user '" + name + "' may not " + need);
         }
@@ -280,7 +280,7 @@ public final class AccessControl {
         if (!QueueOwners.of(queue).equals(name)) {
             Need all = ExchangeAccess.allQueues(need.action(), queue.getNamespace());
             Predicate<Permission> overrides = permission ->
-                    allows(permission, name, permission.getResource().endsWith("*") ? all : need);
+                    allows(image, permission, name, permission.getResource().endsWith("*") ? all : need);
             if (find(image.users(), user, overrides) != null) {
                 return null;
             }
@@ -316,9 +316,9 @@ public final class AccessControl {
     }
 
     /** Whether a permission covers a need of its grantee; for a role, of some user. */
-    public static boolean allows(Permission permission, Need need) {
+    public static boolean allows(MetadataImage image, Permission permission, Need need) {
         String grantee = permission.getGrantee();
-        return allows(permission, grantee.startsWith(Users.ROLE) ? null : grantee, need);
+        return allows(image, permission, grantee.startsWith(Users.ROLE) ? null : grantee, need);
     }
 
     /**
@@ -326,7 +326,13 @@ public final class AccessControl {
      *
      * @param user null for some user
      */
-    public static boolean allows(Permission permission, @Nullable String user, Need need) {
+    public static boolean allows(MetadataImage image, Permission permission, @Nullable String user, Need need) {
+        boolean isOfQueues = permission.getResourceType() == ResourceType.RESOURCE_TYPE_QUEUE;
+        Need inPlace = isOfQueues ? QueuePermissions.inPlaceOf(image, need) : null;
+        return allows(permission, user, inPlace == null ? need : inPlace);
+    }
+
+    private static boolean allows(Permission permission, @Nullable String user, Need need) {
         return permission.getResourceType() == need.type()
                 && (permission.getAction() == need.action() || need.action() == Action.ACTION_DESCRIBE)
                 && (need.type() == ResourceType.RESOURCE_TYPE_SUBJECT

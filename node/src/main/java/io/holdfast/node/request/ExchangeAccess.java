@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The permissions that a client needs for exchanges and declared queues; {@link AccessControl} decides. A queue has the permissions of its
- * topic, even a temporary one, which has only the name. Messages travel along bindings without further checks. So whoever opens a way for
- * them must be permitted to read where it begins, and to write where it ends.
+ * topic, even a temporary one, which has only the name, and those of {@link QueuePermissions}. Messages travel along bindings without
+ * further checks. So whoever opens a way for them must be permitted to read where it begins, and to write where it ends.
  */
 public final class ExchangeAccess {
     /** In the namespace "/", the routing keys of this exchange are subjects. */
@@ -38,17 +38,16 @@ public final class ExchangeAccess {
     }
 
     public static Need queue(Action action, String namespace, String name) {
-        return new Need(
-                action,
-                ResourceType.RESOURCE_TYPE_TOPIC,
-                DeclaredNames.topic(namespace, name),
-                null,
-                new DeclaredNames.QueueAddress(namespace, name));
+        return Need.queue(
+                action, DeclaredNames.topic(namespace, name), new DeclaredNames.QueueAddress(namespace, name));
     }
 
     /** Also right for {@code topic::group}. */
     public static Need queue(Action action, DeclaredQueue queue) {
         QueueDeclaration declaration = queue.getDeclaration();
+        if (queue.getLogged().getOwnsTopic()) { // by name, because the queue may have been deleted meanwhile
+            return Need.queue(action, queue.getLogged().getTopic(), QueuePermissions.address(declaration));
+        }
         return queue.hasLogged()
                 ? Need.topic(action, queue.getLogged().getTopic())
                 : new Need(
@@ -56,6 +55,7 @@ public final class ExchangeAccess {
                         ResourceType.RESOURCE_TYPE_TOPIC,
                         DeclaredNames.topic(declaration.getNamespace(), declaration.getName()),
                         declaration,
+                        null,
                         null);
     }
 
@@ -65,8 +65,9 @@ public final class ExchangeAccess {
         return queue == null ? queue(Action.ACTION_DESCRIBE, namespace, name) : queue(Action.ACTION_DESCRIBE, queue);
     }
 
+    /** Of the permissions on queues, only one on all of them matches the empty name. */
     public static Need allQueues(Action action, String namespace) {
-        return Need.topic(action, DeclaredNames.topics(namespace, "*"));
+        return Need.queue(action, DeclaredNames.topics(namespace, "*"), new DeclaredNames.QueueAddress(namespace, ""));
     }
 
     public static boolean isOfSubjects(String namespace, String exchange) {
@@ -93,7 +94,7 @@ public final class ExchangeAccess {
     public static List<Need> toConsume(DeclaredQueue queue) {
         Need topic = queue(ACTION_CONSUME, queue);
         return queue.hasLogged()
-                ? List.of(topic, Need.group(ACTION_CONSUME, queue.getLogged().getGroup()))
+                ? List.of(topic, Need.group(ACTION_CONSUME, queue.getLogged().getGroup(), topic))
                 : List.of(topic);
     }
 
@@ -172,7 +173,7 @@ public final class ExchangeAccess {
             needs.add(Need.topic(ACTION_CONSUME, topic));
         }
         if (config.hasPush()) { // the endpoint becomes a member
-            needs.add(Need.group(ACTION_CONSUME, group));
+            needs.add(Need.group(ACTION_CONSUME, group, Need.topic(ACTION_CONSUME, topic)));
         }
         if (config.hasDeadLetterTopic()) {
             needs.add(Need.topic(ACTION_PUBLISH, config.getDeadLetterTopic()));

@@ -14,15 +14,17 @@ import org.jspecify.annotations.Nullable;
  * @param name of the resource; empty for the cluster. A name that ends with {@code *} stands for all names with this prefix. For subjects, a filter
  * @param temporaryQueue null unless the name stands for such a queue, which has no topic
  * @param queueName null unless a client has named a queue. The name of a topic has only the beginning of a long one
+ * @param topicOfGroup null unless the group can be that of a declared queue, which all have one name
  */
 public record Need(
         Action action,
         ResourceType type,
         String name,
         @Nullable QueueDeclaration temporaryQueue,
-        DeclaredNames.@Nullable QueueAddress queueName) {
+        DeclaredNames.@Nullable QueueAddress queueName,
+        @Nullable Need topicOfGroup) {
     public Need(Action action, ResourceType type, String name) {
-        this(action, type, name, null, null);
+        this(action, type, name, null, null, null);
     }
 
     public static Need topic(Action action, String name) {
@@ -31,6 +33,21 @@ public record Need(
 
     public static Need group(Action action, String name) {
         return new Need(action, ResourceType.RESOURCE_TYPE_GROUP, name);
+    }
+
+    /** For a queue group. A permission on the queue of the topic can cover it. */
+    public static Need group(Action action, String name, Need topic) {
+        return new Need(
+                action,
+                ResourceType.RESOURCE_TYPE_GROUP,
+                name,
+                null,
+                null,
+                name.equals(DeclaredNames.GROUP) ? topic : null);
+    }
+
+    static Need queue(Action action, String topic, DeclaredNames.QueueAddress queue) {
+        return new Need(action, ResourceType.RESOURCE_TYPE_TOPIC, topic, null, queue, null);
     }
 
     public static Need producer(Action action, String name) {
@@ -69,6 +86,7 @@ public record Need(
             case RESOURCE_TYPE_PRODUCER -> verb + " as producer '" + name + "'";
             case RESOURCE_TYPE_SUBJECT -> verb + " subject '" + name + "'";
             case RESOURCE_TYPE_EXCHANGE -> verb + " exchange '" + name + "'";
+            case RESOURCE_TYPE_QUEUE -> verb + " queue '" + name + "'";
             default -> verb + " the cluster";
         };
     }

@@ -25,12 +25,10 @@ import io.holdfast.v1.ConsumerGroupServiceGrpc;
 import io.holdfast.v1.CreateQueueGroupRequest;
 import io.holdfast.v1.DeadLetterServiceGrpc;
 import io.holdfast.v1.ExchangeServiceGrpc;
-import io.holdfast.v1.ExplainRecordRequest;
 import io.holdfast.v1.FollowSourceRequest;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.MetricServiceGrpc;
 import io.holdfast.v1.MirrorServiceGrpc;
-import io.holdfast.v1.PeekQueueGroupRequest;
 import io.holdfast.v1.PollRequest;
 import io.holdfast.v1.QueueGroupServiceGrpc;
 import io.holdfast.v1.QueueServiceGrpc;
@@ -166,16 +164,13 @@ final class AccessTable {
                 one -> moving(ACTION_ALTER, one.getTopic(), one.getName()));
         put(
                 QueueGroupServiceGrpc.getExplainRecordMethod(),
-                AccessTable.<ExplainRecordRequest>topic(
-                                ACTION_DESCRIBE, one -> one.getPartition().getTopic())
-                        .and(group(ACTION_DESCRIBE, one -> one.getGroup())));
+                one -> seeing(one.getPartition().getTopic(), one.getGroup()).reversed());
         put(
                 QueueGroupServiceGrpc.getRedriveDeadLettersMethod(),
                 one -> moving(ACTION_ALTER, one.getTopic(), one.getName()));
         put(
                 QueueGroupServiceGrpc.getPeekQueueGroupMethod(),
-                AccessTable.<PeekQueueGroupRequest>topic(ACTION_CONSUME, one -> one.getTopic())
-                        .and(group(ACTION_DESCRIBE, one -> one.getName())));
+                one -> moving(ACTION_DESCRIBE, one.getTopic(), one.getName()).reversed());
         put(QueueGroupServiceGrpc.getPlanQueueGroupPurgeMethod(), one -> seeing(one.getTopic(), one.getName()));
         put(
                 QueueGroupServiceGrpc.getPurgeQueueGroupMethod(),
@@ -425,12 +420,14 @@ final class AccessTable {
 
     /** Groups of different topics and users can have the same name, so a permission on the name alone is never enough. */
     private static List<Need> seeing(String topic, String group) {
-        return List.of(Need.group(ACTION_DESCRIBE, group), Need.topic(ACTION_DESCRIBE, topic));
+        Need ofTopic = Need.topic(ACTION_DESCRIBE, topic);
+        return List.of(Need.group(ACTION_DESCRIBE, group, ofTopic), ofTopic);
     }
 
     /** A topic can delete records that all its groups have settled, so only those who may read them move or change a group. */
     private static List<Need> moving(Action action, String topic, String group) {
-        return List.of(Need.group(action, group), Need.topic(ACTION_CONSUME, topic));
+        Need ofTopic = Need.topic(ACTION_CONSUME, topic);
+        return List.of(Need.group(action, group, ofTopic), ofTopic);
     }
 
     private static <Q> Rule<Q> wholeBackup() {
@@ -543,7 +540,8 @@ final class AccessTable {
     }
 
     private static List<Need> member(String topic, String group) {
-        return List.of(Need.topic(ACTION_CONSUME, topic), Need.group(ACTION_CONSUME, group));
+        Need ofTopic = Need.topic(ACTION_CONSUME, topic);
+        return List.of(ofTopic, Need.group(ACTION_CONSUME, group, ofTopic));
     }
 
     private static List<Need> participants(AddParticipantsRequest request) {

@@ -1,6 +1,8 @@
 package io.holdfast.node.security;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Users;
 import io.holdfast.internal.v1.ChangePermissionsCommand;
 import io.holdfast.internal.v1.MetadataCommand;
@@ -12,6 +14,7 @@ import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
 import io.holdfast.node.request.Principal;
+import io.holdfast.node.request.QueuePermissions;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.v1.Action;
@@ -43,6 +46,11 @@ final class PermissionOperations {
     CompletableFuture<GrantPermissionsResponse> grantPermissions(
             RequestContext context, GrantPermissionsRequest request) {
         request.getPermissionsList().forEach(PermissionRules::check);
+        if (request.getPermissionsList().stream()
+                .anyMatch(one -> one.getResourceType() == ResourceType.RESOURCE_TYPE_QUEUE)) {
+            FeatureLevel.require(
+                    node.state().image(), FeatureLevel.SIXTH, "a permission that opens queues and no other topics");
+        }
         return submit(
                         context,
                         ChangePermissionsCommand.newBuilder()
@@ -91,7 +99,8 @@ final class PermissionOperations {
         if (request.getResourceType() == ResourceType.RESOURCE_TYPE_SUBJECT) {
             SubjectNames.filter(request.getResource());
         }
-        Users users = node.state().image().users();
+        MetadataImage image = node.state().image();
+        Users users = image.users();
         UserRow user = users.get(request.getGrantee());
         List<Permission> found = users.permissions().values().stream()
                 .filter(one -> request.getGrantee().isEmpty()
@@ -99,7 +108,7 @@ final class PermissionOperations {
                         || (user != null
                                 && user.getRolesList().stream()
                                         .anyMatch(role -> one.getGrantee().equals(Users.ROLE + role))))
-                .filter(one -> matches(one, user, request))
+                .filter(one -> matches(image, one, user, request))
                 .sorted(Comparator.comparing(PermissionOperations::pageKey))
                 .toList();
         Page<Permission> page =
@@ -111,13 +120,16 @@ final class PermissionOperations {
                 .build());
     }
 
-    private static boolean matches(Permission one, @Nullable UserRow user, ListPermissionsRequest request) {
+    private static boolean matches(
+            MetadataImage image, Permission one, @Nullable UserRow user, ListPermissionsRequest request) {
         Action action = request.getAction() == Action.ACTION_UNSPECIFIED ? one.getAction() : request.getAction();
         if (request.getResourceType() == ResourceType.RESOURCE_TYPE_UNSPECIFIED) {
             return one.getAction() == action;
         }
-        Need need = new Need(action, request.getResourceType(), request.getResource());
-        return user == null ? AccessControl.allows(one, need) : AccessControl.allows(one, user.getName(), need);
+        Need need = QueuePermissions.named(action, request.getResourceType(), request.getResource());
+        return user == null
+                ? AccessControl.allows(image, one, need)
+                : AccessControl.allows(image, one, user.getName(), need);
     }
 
     /** Orders permissions as people read them; no part contains a space. */
@@ -129,7 +141,7 @@ final class PermissionOperations {
     CompletableFuture<CheckPermissionResponse> checkPermission(RequestContext context, CheckPermissionRequest request) {
         PermissionRules.checkMeaning(request.getAction(), request.getResourceType(), request.getResource());
         Principal principal = request.getUser().isEmpty() ? context.principal() : Principal.ofUser(request.getUser());
-        Need need = new Need(request.getAction(), request.getResourceType(), request.getResource());
+        Need need = QueuePermissions.named(request.getAction(), request.getResourceType(), request.getResource());
         Decision decision = principal.isNode()
                 ? new Decision(true, "the certificate of a node has all permissions")
                 : node.access().decide(principal, need);

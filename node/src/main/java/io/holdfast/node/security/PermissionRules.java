@@ -60,12 +60,18 @@ public final class PermissionRules {
         if (resource.isEmpty() != (type == ResourceType.RESOURCE_TYPE_CLUSTER)) {
             throw Refusal.invalid("name the resource, or a prefix that ends with *; only the cluster has no name");
         }
-        if (type == ResourceType.RESOURCE_TYPE_EXCHANGE && !resource.contains("/") && !resource.endsWith("*")) {
-            throw Refusal.invalid("name the exchange as NAMESPACE/NAME, or as '/" + resource + "' in the namespace /");
+        boolean isQueue = type == ResourceType.RESOURCE_TYPE_QUEUE;
+        boolean hasNamespace = isQueue || type == ResourceType.RESOURCE_TYPE_EXCHANGE;
+        if (hasNamespace && !resource.contains("/") && !resource.endsWith("*")) {
+            throw Refusal.invalid("name the " + (isQueue ? "queue" : "exchange") + " as NAMESPACE/NAME, or as '/"
+                    + resource + "' in the namespace /");
         }
-        // The names of consumer groups and exchanges can contain a *.
+        if (isQueue && resource.indexOf('/') == resource.length() - 1) {
+            throw Refusal.invalid("add the name of a queue, or * for all, to '" + resource + "'");
+        }
+        // The names of consumer groups, exchanges and queues can contain a *.
         if (type != ResourceType.RESOURCE_TYPE_GROUP
-                && type != ResourceType.RESOURCE_TYPE_EXCHANGE
+                && !hasNamespace
                 && resource.indexOf('*') >= 0
                 && resource.indexOf('*') < resource.length() - 1) {
             throw Refusal.invalid("write * only at the end of a prefix, not as in '" + resource + "'");

@@ -65,7 +65,8 @@ public final class GatewayUsers {
         access.check(context, "ListPermissions", ADMINISTER);
         Need need = new Need(wanted.getAction(), wanted.getResourceType(), wanted.getResource());
         return state.image().users().permissionsOf(wanted.getGrantee()).stream()
-                .anyMatch(held -> AccessControl.allows(held, need));
+                .filter(held -> held.getResourceType() == need.type())
+                .anyMatch(held -> AccessControl.allows(state.image(), held, need));
     }
 
     /**

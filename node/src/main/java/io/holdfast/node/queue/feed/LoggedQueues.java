@@ -167,14 +167,12 @@ public final class LoggedQueues implements QueueReader, AutoCloseable {
     }
 
     private void check(RequestContext context, String call, Action action, DeclaredQueue queue) {
+        Need topic = Need.topic(Action.ACTION_CONSUME, queue.getLogged().getTopic());
         node.access()
                 .check(
                         context,
                         call,
-                        List.of(
-                                Need.topic(
-                                        Action.ACTION_CONSUME, queue.getLogged().getTopic()),
-                                Need.group(action, queue.getLogged().getGroup())));
+                        List.of(topic, Need.group(action, queue.getLogged().getGroup(), topic)));
     }
 
     private static ChangeInclusionRequest.Builder inclusion(DeclaredQueue queue, int partition) {

@@ -51,7 +51,7 @@ final class NamespaceChanges {
                 List.of(
                         Need.cluster(ACTION_DELETE),
                         all(ACTION_DELETE, name),
-                        Need.topic(ACTION_DELETE, DeclaredNames.topics(name, "*"))));
+                        ExchangeAccess.allQueues(ACTION_DELETE, name)));
         if (name.equals(DeclaredNames.ROOT)) {
             throw Refusal.invalid("name another namespace: '/' cannot be deleted");
         }
