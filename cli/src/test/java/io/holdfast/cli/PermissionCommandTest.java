@@ -73,6 +73,7 @@ class PermissionCommandTest {
             assertThat(run(0, at, "user", "list")).contains("nightly job").doesNotContain(secret.strip());
             run(0, at, "user", "delete", "billing");
             run(1, at, "user", "delete", "billing");
+            run(1, at, "user", "delete", "admin");
             assertThat(run(0, at, "permission", "list"))
                     .contains("role:readers")
                     .doesNotContain("billing");

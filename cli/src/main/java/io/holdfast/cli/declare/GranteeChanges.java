@@ -6,6 +6,7 @@ import io.holdfast.cli.security.Grantees;
 import io.holdfast.client.Grantee;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Permission;
+import io.holdfast.consensus.metadata.Users;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -35,6 +36,9 @@ final class GranteeChanges {
             }
             if (before != null && name.equals(caller)) {
                 last.addFirst(new Change(text(before, after), () -> {}, () -> writeCaller(client, before, after)));
+            } else if (isAdministrator(after)) { // the cluster keeps its last administrator until there is another
+                changes.addFirst(
+                        new Change(text(before, after), () -> {}, () -> Grantees.write(client, before, after)));
             } else {
                 boolean stopsAltering = before != null && !altering(after).containsAll(altering(before));
                 (stopsAltering ? last : changes)
@@ -53,6 +57,11 @@ final class GranteeChanges {
         Grantees.write(client, before, granted);
         Grantees.write(client, granted, imported);
         Grantees.write(client, imported, after);
+    }
+
+    private static boolean isAdministrator(Grantee grantee) {
+        Grantee.Account user = grantee.account();
+        return user != null && user.roles().contains(Users.ADMINISTRATOR);
     }
 
     private static Set<Permission> altering(Grantee grantee) {

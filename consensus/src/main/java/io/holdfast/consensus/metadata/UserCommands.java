@@ -25,6 +25,10 @@ final class UserCommands {
     }
 
     static @Nullable MetadataImage apply(MetadataImage image, MetadataCommand command, CommandContext context) {
+        if (image.supports(FeatureLevel.SIXTH) && Administrators.removesLast(image.users(), command)) {
+            context.refuse(Administrators.LAST);
+            return image;
+        }
         UserCommands commands = new UserCommands(image, context);
         return switch (command.getCommandCase()) {
             case PUT_USER -> commands.put(command.getPutUser());

@@ -78,12 +78,12 @@ final class PermissionOperations {
         if (change.getGrantedCount() + change.getRevokedCount() > PERMISSIONS_AT_ONCE_MAX) {
             throw Refusal.invalid("change at most " + PERMISSIONS_AT_ONCE_MAX + " permissions at a time");
         }
-        return node.metadata()
-                .submit(
+        return UserChanges.submit(
+                        node,
+                        context,
                         MetadataCommand.newBuilder()
                                 .setChangePermissions(change)
-                                .build(),
-                        context.left())
+                                .build())
                 .thenCompose(reply -> {
                     if (reply.getResult() == MetadataResult.METADATA_RESULT_USER_NOT_FOUND) {
                         throw UserChanges.notFound(reply.getMessage());

@@ -1,6 +1,9 @@
 package io.holdfast.node.security;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.Administrators;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Users;
 import io.holdfast.internal.v1.DeleteUserCommand;
 import io.holdfast.internal.v1.MetadataCommand;
@@ -83,7 +86,7 @@ public final class UserChanges {
     }
 
     private CompletableFuture<MetadataReply> submit(RequestContext context, MetadataCommand command, String user) {
-        return node.metadata().submit(command, context.left()).thenCompose(reply -> {
+        return submit(node, context, command).thenCompose(reply -> {
             switch (reply.getResult()) {
                 case METADATA_RESULT_USER_NOT_FOUND -> throw notFound(user);
                 case METADATA_RESULT_INVALID -> throw Refusal.invalid(reply.getMessage());
@@ -92,6 +95,14 @@ public final class UserChanges {
                 }
             }
         });
+    }
+
+    /** Below feature level 6, the metadata group would remove the last administrator. */
+    static CompletableFuture<MetadataReply> submit(NodeContext node, RequestContext context, MetadataCommand command) {
+        MetadataImage image = node.state().image();
+        return !image.supports(FeatureLevel.SIXTH) && Administrators.removesLast(image.users(), command)
+                ? CompletableFuture.failedFuture(Refusal.invalid(Administrators.LAST))
+                : node.metadata().submit(command, context.left());
     }
 
     static Refusal notFound(String user) {
