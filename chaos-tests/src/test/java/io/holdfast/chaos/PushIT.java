@@ -238,6 +238,31 @@ class PushIT extends HealthyCluster {
     }
 
     @Test
+    void shouldShowTheEndpointOnlyToThoseWhoMayChangeIt() {
+        create(1, pushing());
+        String password = "correct horse battery";
+        client.security().createUser("dashboard", password, List.of());
+        client.security()
+                .grant(List.of(
+                        new Permission("dashboard", Action.CONSUME, Permission.ResourceType.TOPIC, topic),
+                        new Permission("dashboard", Action.DESCRIBE, Permission.ResourceType.GROUP, "g")));
+
+        try (HoldfastClient own =
+                cluster.connect(cluster.certificates(), Credentials.password("dashboard", password))) {
+            QueueGroupConfig seen = own.queueGroups().get(topic, "g").config();
+            assertThat(seen.push().endpoint()).isEqualTo(hook.url("/<hidden>"));
+            assertThat(own.queueGroups().list()).map(group -> group.config()).containsExactly(seen);
+            assertThatThrownBy(() -> client.queueGroups().update(topic, "g", seen))
+                    .hasMessageContaining("the whole URL");
+
+            client.security()
+                    .grant(List.of(new Permission("dashboard", Action.ALTER, Permission.ResourceType.GROUP, "g")));
+            assertThat(own.queueGroups().get(topic, "g").config().push().endpoint())
+                    .isEqualTo(hook.url("/in?token=secret"));
+        }
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void shouldKeepTheOrderOfKeysThroughFailuresAndANewLeader() {
         Set<String> seen = ConcurrentHashMap.newKeySet();

@@ -2,6 +2,7 @@ package io.holdfast.node.queue;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.config.PushHosts;
+import io.holdfast.node.request.PushSecrets;
 import io.holdfast.v1.PushConfig;
 import io.holdfast.v1.PushFormat;
 import java.net.URI;
@@ -40,6 +41,7 @@ final class PushConfigs {
 
     /** The refusals do not repeat the URL, because it may contain a secret. */
     private static void checkEndpoint(String endpoint) {
+        PushSecrets.checkWhole(endpoint);
         URI url;
         try {
             url = new URI(endpoint);

@@ -19,6 +19,7 @@ import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
+import io.holdfast.node.request.PushSecrets;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.CreateQueueGroupRequest;
 import io.holdfast.v1.CreateQueueGroupResponse;
@@ -162,7 +163,7 @@ public final class QueueGroupOperations {
                 : state.image().groups().of(state.topic(request.getTopic()).getName());
         List<QueueGroup> groupsByKey = found.stream()
                 .filter(group -> access.maySeeGroup(context.principal(), group.getTopic(), group.getName()))
-                .map(this::named)
+                .map(group -> shown(context, group))
                 .sorted(Comparator.comparing(QueueGroupOperations::pageKey))
                 .toList();
         Page<QueueGroup> page =
@@ -177,6 +178,10 @@ public final class QueueGroupOperations {
     /** A key that sorts groups by topic and name. Names contain no character that sorts before the space. */
     private static String pageKey(QueueGroup group) {
         return group.getTopic() + " " + group.getName();
+    }
+
+    private QueueGroup shown(RequestContext context, GroupRow group) {
+        return named(PushSecrets.shown(access, context.principal(), group));
     }
 
     private QueueGroup named(GroupRow group) {
@@ -213,7 +218,7 @@ public final class QueueGroupOperations {
                 .thenCompose(partitions -> keptLetters.without(context, group, partitions))
                 .thenApply(partitions -> DescribeQueueGroupResponse.newBuilder()
                         .setHeader(headers.header())
-                        .setGroup(named(group))
+                        .setGroup(shown(context, group))
                         .addAllPartitions(partitions)
                         .build());
     }

@@ -9,6 +9,7 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
+import io.holdfast.node.request.PushSecrets;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.ProjectNames;
 import io.holdfast.v1.Action;
@@ -88,10 +89,10 @@ public final class GatewayProjects {
             throw Refusal.invalid("use the subscription TOPIC~" + name + " of the project " + ProjectNames.PLAIN
                     + ": several topics have a queue group '" + name + "'");
         }
-        return rows.isEmpty() ? null : view(image, rows.get(0), project);
+        return rows.isEmpty() ? null : shown(context, image, rows.get(0), project);
     }
 
-    /** The current state of a subscription that the caller has been allowed to see; null if it was deleted. */
+    /** The current state of a subscription that the caller has been allowed to see; null if it was deleted. Not for responses. */
     public @Nullable ProjectSubscription again(ProjectSubscription seen) {
         MetadataImage image = state.image();
         GroupRow row = image.groups().get(seen.groupId());
@@ -123,7 +124,11 @@ public final class GatewayProjects {
 
     private Stream<ProjectSubscription> visible(
             RequestContext context, MetadataImage image, Stream<GroupRow> rows, String project) {
-        return rows.filter(row -> maySee(context, row)).map(row -> view(image, row, project));
+        return rows.filter(row -> maySee(context, row)).map(row -> shown(context, image, row, project));
+    }
+
+    private ProjectSubscription shown(RequestContext context, MetadataImage image, GroupRow row, String project) {
+        return view(image, PushSecrets.shown(access, context.principal(), row), project);
     }
 
     private boolean maySee(RequestContext context, GroupRow group) {
