@@ -296,9 +296,9 @@ security:
     audience: holdfast
     # Claim with the name of the user. With email, the node refuses a token whose email_verified is false.
     user-claim: sub
-    # Text that the node puts before the names of users and roles from a token, such as "sso.". Without a prefix, the token of a subject
-    # named admin is the user admin. It is required with roles-claim, and with several providers.
-    user-prefix: ""
+    # Text that the node puts before the names of users and roles from a token. Each provider needs its own. Empty: a token logs in as
+    # the user with the name of its subject, unless that is an administrator. roles-claim needs a prefix.
+    user-prefix: sso.
     # Claim with the groups of the user, such as groups or realm_access.roles. A login then creates its user, and gives it a role for
     # each group that has permissions. Empty: you create the users.
     roles-claim: ""

@@ -12,10 +12,12 @@ import com.google.auth.oauth2.AccessToken;
 import com.google.auth.oauth2.OAuth2Credentials;
 import com.google.cloud.pubsub.v1.AckReplyConsumer;
 import com.google.cloud.pubsub.v1.Subscriber;
+import com.google.common.collect.Lists;
 import com.google.protobuf.util.Timestamps;
 import com.google.pubsub.v1.DetachSubscriptionRequest;
 import com.google.pubsub.v1.PubsubMessage;
 import com.google.pubsub.v1.SeekRequest;
+import com.google.pubsub.v1.Subscription;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -30,6 +32,9 @@ import io.grpc.Status.Code;
 import io.holdfast.client.Permission;
 import io.holdfast.client.Permission.Action;
 import io.holdfast.client.Permission.ResourceType;
+import io.holdfast.client.PushConfig;
+import io.holdfast.client.PushFormat;
+import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.UserUpdate;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Google's Java client with TLS, through a follower. The publisher has an API key, and the subscriber a token of an identity provider. */
 class PubSubSecurityIT extends HealthyCluster {
     private static final String ISSUER = "the provider";
+    private static final String PREFIX = "sso.";
     private static final int BYTES_PER_SECOND = 10_000;
     /** Takes two seconds beyond the first one, which is free. */
     private static final String LARGE = "x".repeat(3 * BYTES_PER_SECOND);
@@ -61,7 +67,7 @@ class PubSubSecurityIT extends HealthyCluster {
 
     private final String id = "shop" + ++projects;
     private final String publishingUser = id + "-publisher";
-    private final String subscribingUser = id + "-subscriber";
+    private final String subscribingUser = PREFIX + id + "-subscriber";
     private final Permission membership =
             new Permission(subscribingUser, Action.CONSUME, ResourceType.GROUP, id + ".billing");
     private int node = 1;
@@ -74,8 +80,13 @@ class PubSubSecurityIT extends HealthyCluster {
     static void start(@TempDir Path folder) throws Exception {
         providerKey = new ECKeyGenerator(Curve.P_256).generate();
         Path keys = Files.writeString(folder.resolve("keys.json"), new JWKSet(providerKey.toPublicJWK()).toString());
-        shareSecured(3, List.of("security.tokens.keys=" + keys, "security.tokens.issuer=" + ISSUER));
-        client.security().createUser("boss", null, List.of("administrator"));
+        shareSecured(
+                3,
+                List.of(
+                        "security.tokens.keys=" + keys,
+                        "security.tokens.issuer=" + ISSUER,
+                        "push.allowed-hosts=127.0.0.1"));
+        client.security().createUser(PREFIX + "boss", null, List.of("administrator"));
     }
 
     @BeforeEach
@@ -96,7 +107,7 @@ class PubSubSecurityIT extends HealthyCluster {
         }
         node = cluster.leaderOf(client, id + ".orders", 0) % 3 + 1;
         publisher = connect(ApiKeyCredentials.create(key));
-        subscriber = connect(token(subscribingUser));
+        subscriber = connect(token(id + "-subscriber"));
         refreshMetadata();
     }
 
@@ -143,8 +154,30 @@ class PubSubSecurityIT extends HealthyCluster {
     }
 
     @Test
+    void shouldHideTheSecretOfAPushEndpoint() throws IOException {
+        try (Webhook hook = new Webhook()) {
+            client.queueGroups()
+                    .update(
+                            id + ".orders",
+                            id + ".billing",
+                            QueueGroupConfig.builder()
+                                    .push(new PushConfig(hook.url("/in?token=secret"), PushFormat.RAW, null))
+                                    .build());
+
+            List<Subscription> seen = Lists.newArrayList(
+                    subscriber.subscriptions.listSubscriptions("projects/" + id).iterateAll());
+            seen.add(subscriber.subscriptions.getSubscription(subscription));
+
+            assertThat(seen)
+                    .map(one -> one.getPushConfig().getPushEndpoint())
+                    .containsExactly(hook.url("/<hidden>"), hook.url("/<hidden>"));
+        }
+    }
+
+    @Test
     void shouldRefuseWrongCredentials() throws Exception {
-        for (Credentials wrong : List.of(ApiKeyCredentials.create("wrong"), token("unknown"))) {
+        for (Credentials wrong :
+                List.of(ApiKeyCredentials.create("wrong"), token("unknown"), token("admin"), token(publishingUser))) {
             try (PubSubProject stranger = connect(wrong)) {
                 assertCode(Code.UNAUTHENTICATED, () -> stranger.publish(topic, message("a")));
                 assertCode(Code.UNAUTHENTICATED, () -> stranger.listenUntilFailure(subscription));

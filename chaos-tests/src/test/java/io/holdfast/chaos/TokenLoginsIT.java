@@ -20,6 +20,7 @@ import io.holdfast.client.ClientSettings;
 import io.holdfast.client.ConnectionFilter;
 import io.holdfast.client.Credentials;
 import io.holdfast.client.ErrorReason;
+import io.holdfast.client.Grantee;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Permission;
@@ -38,6 +39,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -171,6 +173,49 @@ class TokenLoginsIT extends HealthyCluster {
                         .updateUser(PREFIX + "anna", user -> user.connections(9))
                         .roles())
                 .containsExactly(PREFIX + "Sales%20Team");
+    }
+
+    @Test
+    void shouldGiveAnOldTokenNoGroupThatANewerOneLacks() throws Exception {
+        provider.addClient("mover", LONG, List.of(WRITERS, "cleaners"));
+        String old = provider.token("mover");
+        assertThat(may(old, Action.DELETE)).isFalse();
+        provider.leaveGroup("mover", "cleaners");
+        String newer = provider.token("mover");
+        long version = users().get(PREFIX + "mover").version();
+        await(
+                "the newer token",
+                PATIENCE,
+                () -> may(newer, Action.PUBLISH)
+                        && users().get(PREFIX + "mover").version() > version);
+
+        grant(PREFIX + "cleaners", Action.DELETE, ResourceType.TOPIC, "orders");
+
+        assertThat(may(old, Action.DELETE)).isFalse();
+    }
+
+    @Test
+    void shouldLetOnlyTheTokensOfItsIssuerReachAUser() throws Exception {
+        String name = PREFIX + "foreign";
+        Grantee.Account account = new Grantee.Account(
+                List.of(PREFIX + WRITERS),
+                Grantee.Account.NEW.limits(),
+                "https://other.example",
+                Instant.EPOCH,
+                Grantee.Account.NEW.secrets(),
+                0);
+        client.security().importGrantee(new Grantee(name, Set.of(), account, ""));
+        User before = users().get(name);
+        provider.addClient("foreign", LONG, List.of(IdentityProvider.ADMINISTRATORS));
+
+        assertRefused(provider.token("foreign"), "belongs to another identity provider");
+        assertThat(users().get(name)).isEqualTo(before);
+
+        CommandLineRun.run(
+                0, "certificate", "create", "--out", cluster.certificates().toString(), "--user", name);
+        try (HoldfastClient own = cluster.connect(cluster.certificates().resolve(name), null)) {
+            assertThatThrownBy(() -> own.topics().list()).hasMessageContaining("send a token");
+        }
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.holdfast.node.config;
 
-import io.holdfast.consensus.metadata.Users;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -119,7 +118,7 @@ final class IssuerSettings {
             if (!one.administratorRole().isEmpty()) {
                 throw new ConfigException("set " + section + "roles-claim: administrator-role is one of its values");
             }
-        } else if (Users.ADMINISTRATOR.startsWith(one.userPrefix())) {
+        } else if (!one.hasOwnNames()) {
             throw new ConfigException("set " + section + "user-prefix, such as \"sso.\": with roles-claim, it keeps"
                     + " the provider's users and groups apart from admin and administrator");
         }

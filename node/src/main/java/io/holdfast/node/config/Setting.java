@@ -102,7 +102,7 @@ public enum Setting {
     SECURITY_TOKENS_AUTHORITY("security.tokens.authority", ""),
     SECURITY_TOKENS_AUDIENCE("security.tokens.audience", "holdfast"),
     SECURITY_TOKENS_USER_CLAIM("security.tokens.user-claim", "sub"),
-    SECURITY_TOKENS_USER_PREFIX("security.tokens.user-prefix", ""),
+    SECURITY_TOKENS_USER_PREFIX("security.tokens.user-prefix", "sso."),
     SECURITY_TOKENS_ROLES_CLAIM("security.tokens.roles-claim", ""),
     SECURITY_TOKENS_ADMINISTRATOR_ROLE("security.tokens.administrator-role", ""),
     SECURITY_TOKENS_CLOCK_SKEW("security.tokens.clock-skew", "60s"),

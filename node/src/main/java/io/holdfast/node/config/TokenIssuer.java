@@ -1,5 +1,6 @@
 package io.holdfast.node.config;
 
+import io.holdfast.consensus.metadata.Users;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,11 @@ public record TokenIssuer(
         Duration clockSkew) {
     /** The address of the keys is in the issuer's configuration (OpenID Connect Discovery). */
     public static final String DISCOVER = "discover";
+
+    /** Whether the prefix keeps the provider's users and groups apart from {@code admin} and {@code administrator}. */
+    public boolean hasOwnNames() {
+        return !Users.ADMINISTRATOR.startsWith(userPrefix);
+    }
 
     /** Whether a text is an address, and not the name of a file. */
     public static boolean isAddress(String text) {

@@ -160,7 +160,8 @@ public final class AccessControl {
         if (principal.kind() == Principal.Kind.ANONYMOUS) {
             throw Refusal.of(ErrorReason.ERROR_REASON_UNAUTHENTICATED, NO_CREDENTIALS);
         }
-        if (state.image().users().get(principal.name()) == null) {
+        UserRow user = state.image().users().get(principal.name());
+        if (user == null) {
             state.checkLoaded();
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_UNAUTHENTICATED,
@@ -177,8 +178,11 @@ public final class AccessControl {
             }
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_UNAUTHENTICATED,
-                    "send new credentials: the password or key of user '" + principal.name()
-                            + "' was changed or deleted, or has expired");
+                    user.getIssuer().isEmpty()
+                            ? "send new credentials: the password or key of user '" + principal.name()
+                                    + "' was changed or deleted, or has expired"
+                            : "send a token: user '" + principal.name()
+                                    + "' belongs to an identity provider, and only its tokens count");
         }
     }
 

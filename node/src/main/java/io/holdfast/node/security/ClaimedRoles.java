@@ -3,7 +3,10 @@ package io.holdfast.node.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.escape.Escaper;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import com.google.common.net.PercentEscaper;
+import com.google.protobuf.ByteString;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.proc.BadJWTException;
 import io.holdfast.consensus.metadata.Users;
@@ -67,6 +70,14 @@ final class ClaimedRoles {
             }
         }
         return roles;
+    }
+
+    /** Of all groups, in any order. */
+    static ByteString hash(VerifiedToken token) {
+        Hasher hasher = Hashing.sha256().newHasher();
+        new TreeSet<>(token.claimedRoles())
+                .forEach(group -> hasher.putInt(group.length()).putUnencodedChars(group));
+        return ByteString.copyFrom(hasher.hash().asBytes());
     }
 
     static String name(TokenIssuer issuer, String group) {

@@ -150,6 +150,7 @@ final class GranteeOperations {
                             .setLimits(user.getLimits())
                             .setIssuer(user.getIssuer())
                             .setTokenIssuedMs(Timestamps.toMillis(user.getTokenIssued()))
+                            .clearTokenGroupsHash()
                             .setSource(user.getSource())
                             .setHasCopiedSecrets(user.getHasCopiedSecrets())
                             .build();

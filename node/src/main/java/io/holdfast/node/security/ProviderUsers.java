@@ -1,7 +1,10 @@
 package io.holdfast.node.security;
 
+import com.google.protobuf.ByteString;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Users;
 import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.MetadataResult;
@@ -22,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the users of identity providers at their first login, and gives each the roles of its newest token. Only a change is written, so
- * other logins need no majority. A user that was created by hand stays as it is. Any thread.
+ * Creates the users of identity providers at their first login, and gives each the roles of its newest token. Only a change of its groups
+ * is written, and only a change of its roles needs a majority. A user that was created by hand, or by another provider, stays as it is. Any thread.
  */
 final class ProviderUsers {
     private static final Logger LOG = LoggerFactory.getLogger(ProviderUsers.class);
@@ -42,11 +45,13 @@ final class ProviderUsers {
     /** A token, and what this node has made of it. */
     static final class Claim {
         private final VerifiedToken token;
+        private final ByteString groupsHash;
         /** The roles that the token had at its last login. */
         private volatile @Nullable List<String> given;
 
         Claim(VerifiedToken token) {
             this.token = token;
+            this.groupsHash = ClaimedRoles.hash(token);
         }
 
         VerifiedToken token() {
@@ -67,10 +72,17 @@ final class ProviderUsers {
      */
     void follow(Claim claim) {
         for (int attempt = 0; ; attempt++) {
-            Users users = state.image().users();
-            List<String> roles = List.copyOf(ClaimedRoles.withPermissions(claim.token, users));
-            UserRow before = users.get(claim.token.user());
+            MetadataImage image = state.image();
+            List<String> roles = List.copyOf(ClaimedRoles.withPermissions(claim.token, image.users()));
+            UserRow before = image.users().get(claim.token.user());
+            if (before != null
+                    && !before.getIssuer().equals(claim.token.issuer().issuer())) {
+                return;
+            }
             if (before != null && !isOutdated(before, claim, roles)) {
+                if (hasNewerGroups(before, claim)) {
+                    remember(claim, changed(before, claim, roles, image));
+                }
                 claim.given = roles;
                 return;
             }
@@ -79,7 +91,7 @@ final class ProviderUsers {
             }
             state.checkLoaded();
             try {
-                store(changed(before, claim.token, roles, users));
+                await(write(changed(before, claim, roles, image)));
             } catch (Refusal e) {
                 throw e.isTemporary() ? e : Refusal.of(ErrorReason.ERROR_REASON_UNAUTHENTICATED, e.message());
             }
@@ -89,18 +101,34 @@ final class ProviderUsers {
     /** Tokens of the same second are equally new. Each sets its roles once, or they would replace each other's at every call. */
     private static boolean isOutdated(UserRow user, Claim claim, List<String> roles) {
         long newerMs = claim.token.issuedMs() - user.getTokenIssuedMs();
-        return !user.getIssuer().isEmpty()
-                && !roles.equals(user.getRolesList())
-                && (newerMs > 0 || (newerMs == 0 && !roles.equals(claim.given)));
+        return !roles.equals(user.getRolesList()) && (newerMs > 0 || (newerMs == 0 && !roles.equals(claim.given)));
     }
 
-    private static UserRow changed(@Nullable UserRow before, VerifiedToken token, List<String> roles, Users users) {
+    /** A group without permissions can get some later. An older token that still lists it must not give its role then. */
+    private static boolean hasNewerGroups(UserRow user, Claim claim) {
+        return claim.token.issuedMs() > user.getTokenIssuedMs() && !claim.groupsHash.equals(user.getTokenGroupsHash());
+    }
+
+    /** The user has the right roles, so the login succeeds without a majority too. Only the first use of a token waits. */
+    private void remember(Claim claim, UserRow user) {
+        try {
+            CompletableFuture<Void> write = write(user);
+            if (claim.given == null) {
+                await(write);
+            }
+        } catch (Refusal e) {
+            LOG.debug("the next call of user {} stores its token: {}", user.getName(), e.message());
+        }
+    }
+
+    private static UserRow changed(@Nullable UserRow before, Claim claim, List<String> roles, MetadataImage image) {
+        VerifiedToken token = claim.token;
         if (before == null) {
             UserChanges.checkUser(token.user());
             if (roles.isEmpty()) {
                 throw withoutRole(token);
             }
-            if (!users.hasRoomForProviderUser()) {
+            if (!image.users().hasRoomForProviderUser()) {
                 throw Refusal.invalid(Users.TOO_MANY_OF_PROVIDERS);
             }
         }
@@ -113,6 +141,7 @@ final class ProviderUsers {
                 .addAllRoles(roles)
                 .setIssuer(token.issuer().issuer())
                 .setTokenIssuedMs(token.issuedMs())
+                .setTokenGroupsHash(image.supports(FeatureLevel.SIXTH) ? claim.groupsHash : ByteString.EMPTY)
                 .build();
     }
 
@@ -128,8 +157,8 @@ final class ProviderUsers {
                                 + "': " + Truncation.abbreviate(roles, ROLES_CHARACTERS_SHOWN));
     }
 
-    /** Also returns if another change of the user came first. */
-    private void store(UserRow user) {
+    /** Also completes if another change of the user came first. */
+    private CompletableFuture<Void> write(UserRow user) {
         CompletableFuture<Void> own = new CompletableFuture<>();
         if (writes.size() >= WRITES_MAX) {
             throw LoginWait.later(STORING);
@@ -143,7 +172,10 @@ final class ProviderUsers {
                         FutureFailures.completeOrFail(own, ok, failure);
                     });
         }
-        CompletableFuture<Void> write = other == null ? own : other;
+        return other == null ? own : other;
+    }
+
+    private void await(CompletableFuture<Void> write) {
         wait.await(write, STORING);
         try {
             write.join();

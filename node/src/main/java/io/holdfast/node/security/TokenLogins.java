@@ -25,6 +25,7 @@ import java.text.ParseException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +40,7 @@ public final class TokenLogins implements Closeable {
     private static final int CAUSE_CHARACTERS_MAX = 200;
 
     private final List<TokenVerifier> verifiers;
+    private final ClusterState state;
     private final ProviderUsers users;
     private final LongSupplier clock;
     private final RateLimiter logged = RateLimiter.create(0.1);
@@ -57,6 +59,7 @@ public final class TokenLogins implements Closeable {
         this.verifiers = issuers.stream()
                 .map(issuer -> new TokenVerifier(issuer, clock, System::nanoTime, wait))
                 .toList();
+        this.state = state;
         this.users = new ProviderUsers(state, metadata, wait);
         this.clock = clock;
     }
@@ -73,8 +76,19 @@ public final class TokenLogins implements Closeable {
         if (!valid.issuer().rolesClaim().isEmpty()) {
             users.follow(known.claim);
         }
+        String refusal = refusal(valid);
+        if (refusal != null) {
+            state.checkLoaded();
+            throw Refusal.of(ErrorReason.ERROR_REASON_UNAUTHENTICATED, refusal);
+        }
         return new Caller(
-                Principal.ofUser(valid.user()), () -> clock.getAsLong() < valid.expiresMs(), valid.expiresMs());
+                Principal.ofUser(valid.user()),
+                () -> clock.getAsLong() < valid.expiresMs() && refusal(valid) == null,
+                valid.expiresMs());
+    }
+
+    private @Nullable String refusal(VerifiedToken token) {
+        return TokenUsers.refusal(token.issuer(), token.user(), state.image().users());
     }
 
     private Remembered verify(String token) {

@@ -100,7 +100,7 @@ public final class UserAuthenticator implements Authenticator {
     @Override
     public Caller authenticate(String from, @Nullable String authorization, @Nullable SSLSession tls) {
         if (authorization == null || !checksCredentials(tls)) {
-            return tls == null ? Caller.ANONYMOUS : Caller.proven(byCertificate(tls));
+            return tls == null ? Caller.ANONYMOUS : byCertificate(holderOf(tls));
         }
         if (hasScheme(authorization, BASIC)) {
             return byPassword(from, authorization);
@@ -170,7 +170,17 @@ public final class UserAuthenticator implements Authenticator {
         return Refusal.of(ErrorReason.ERROR_REASON_UNAUTHENTICATED, "check the credentials: " + why);
     }
 
-    private static Principal byCertificate(SSLSession tls) {
+    /** The roles of a provider's user end with its groups, which a certificate would outlast. */
+    private Caller byCertificate(Principal holder) {
+        return holder.kind() != Principal.Kind.USER
+                ? Caller.proven(holder)
+                : new Caller(holder, () -> {
+                    UserRow user = state.image().users().get(holder.name());
+                    return user == null || user.getIssuer().isEmpty();
+                });
+    }
+
+    private static Principal holderOf(SSLSession tls) {
         try {
             if (tls.getPeerCertificates()[0] instanceof X509Certificate certificate) {
                 String name = CertificateNames.user(certificate);
