@@ -205,6 +205,19 @@ class UserCopiesIT {
     }
 
     @Test
+    void shouldGiveACopyNoWiderRoleAndKeepTheLastAdministrator() throws IOException {
+        first.run(0, "backup create " + folder.resolve("backup"));
+        apply(second, 0, "roles: {shop: {permissions: [consume topic salaries]}}");
+
+        second.run(0, "backup restore " + folder.resolve("backup"));
+
+        assertThat(second.names()).contains("billing");
+        assertThat(second.client().security().permissions("billing")).isEmpty();
+        apply(second, 1, "users: {admin: {}}");
+        assertThat(second.users()).contains("administrator");
+    }
+
+    @Test
     void shouldRestoreUsersAndOnlyRequestedSecrets() throws IOException {
         String plain = folder.resolve("plain").toString();
         first.run(3, "backup create --secrets " + plain);

@@ -8,6 +8,7 @@ import io.holdfast.client.Grantee.Secrets;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.MirrorStatus;
+import io.holdfast.consensus.metadata.Users;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -116,7 +117,7 @@ public final class UserCopy {
         originals.forEach((name, there) -> {
             Grantee here = present.get(name);
             if (here == null || isCopy(here) || cameFromTarget(there) || haveSameProvider(here, there)) {
-                Grantee wanted = copy(there, here);
+                Grantee wanted = copy(withoutWiderRoles(there, originals, notes), here);
                 if (!wanted.equals(here)) {
                     changes.add(new Change(name, here, wanted));
                 }
@@ -126,6 +127,40 @@ public final class UserCopy {
             }
         });
         return changes;
+    }
+
+    /**
+     * The target's own role of the same name can permit more than the original did. The roles of a provider's user stay: its next token
+     * would give them anyway.
+     */
+    private Grantee withoutWiderRoles(Grantee there, SortedMap<String, Grantee> originals, Consumer<String> notes) {
+        Account user = there.account();
+        if (user == null || !user.issuer().isEmpty() || cameFromTarget(there)) {
+            return there;
+        }
+        List<String> roles = new ArrayList<>();
+        for (String role : user.roles()) {
+            if (!role.equals(Users.ADMINISTRATOR) && isWiderHere(Grantee.ROLE + role, originals)) {
+                notes.accept("left out the role " + role + " of " + Grantees.text(there.name())
+                        + ": the cluster has its own role with this name, which permits more");
+            } else {
+                roles.add(role);
+            }
+        }
+        Account narrowed =
+                new Account(roles, user.limits(), user.issuer(), user.tokenIssued(), user.secrets(), user.version());
+        return new Grantee(there.name(), there.permissions(), narrowed, there.source());
+    }
+
+    private boolean isWiderHere(String role, SortedMap<String, Grantee> originals) {
+        Grantee here = present.get(role);
+        Grantee there = originals.get(role);
+        if (here == null || isCopy(here) || (there != null && cameFromTarget(there))) {
+            return false;
+        }
+        return there == null
+                ? !here.permissions().isEmpty()
+                : !there.permissions().containsAll(here.permissions());
     }
 
     private boolean isCopy(Grantee here) {
