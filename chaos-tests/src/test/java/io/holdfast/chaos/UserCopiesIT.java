@@ -37,7 +37,7 @@ class UserCopiesIT {
           salaries: {}
         roles:
           shop:
-            permissions: [publish topic orders, consume group billing team]
+            permissions: [publish topic orders, consume group billing team, publish queue /sal*]
           sso.writers:
             permissions: publish topic orders
         users:
@@ -163,7 +163,8 @@ class UserCopiesIT {
         assertThat(apply(first, 0, change))
                 .contains(
                         "update user billing, publish-rate 1048576 -> none, roles [shop] -> none, grant publish topic orders")
-                .contains("update role shop, revoke consume group billing team, revoke publish topic orders");
+                .contains(
+                        "update role shop, revoke consume group billing team, revoke publish queue /sal*, revoke publish topic orders");
         assertThat(first.names()).contains("intern").doesNotContain("role:shop");
         assertAllLogIn(first);
 
@@ -201,6 +202,19 @@ class UserCopiesIT {
 
         assertThat(apply(ci, 0, direct)).contains("0 changed");
         assertThat(first.names()).doesNotContain("role:a");
+    }
+
+    @Test
+    void shouldGiveACopyNoWiderRoleAndKeepTheLastAdministrator() throws IOException {
+        first.run(0, "backup create " + folder.resolve("backup"));
+        apply(second, 0, "roles: {shop: {permissions: [consume topic salaries]}}");
+
+        second.run(0, "backup restore " + folder.resolve("backup"));
+
+        assertThat(second.names()).contains("billing");
+        assertThat(second.client().security().permissions("billing")).isEmpty();
+        apply(second, 1, "users: {admin: {}}");
+        assertThat(second.users()).contains("administrator");
     }
 
     @Test
