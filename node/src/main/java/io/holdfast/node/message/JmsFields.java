@@ -6,6 +6,7 @@ import io.holdfast.record.HeaderNames;
 import io.holdfast.v1.TypedValue;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The header fields of JMS that queues and selectors read in a message of any protocol. See docs/formats/messages.md. */
@@ -19,6 +20,9 @@ public final class JmsFields {
     /** Marks a message of STOMP. Its headers with the prefix are only for clients of JMS. */
     public static final String OF_STOMP = PREFIX + "stomp";
 
+    /** ActiveMQ's property for a delay in milliseconds. */
+    public static final String DELAY = "AMQ_SCHEDULED_DELAY";
+
     // The beginnings of addresses. Any other address is the name of a queue.
     public static final String QUEUE = "/queue/";
     public static final String TOPIC = "/topic/";
@@ -30,6 +34,12 @@ public final class JmsFields {
             QUEUE, "queue://", TOPIC, "topic://", TEMPORARY_QUEUE, "temp-queue://", TEMPORARY_TOPIC, "temp-topic://");
 
     private JmsFields() {}
+
+    /** Whether a property asks ActiveMQ's scheduler for more than a {@link #DELAY}. No queue can obey it. */
+    public static boolean asksForSchedule(String name, TypedValue value) {
+        return (name.equals("AMQ_SCHEDULED_CRON") || name.equals("AMQ_SCHEDULED_REPEAT"))
+                && !Set.of("", "0").contains(TypedValues.describe(value));
+    }
 
     public static boolean isPersistent(BrokerMessage message) {
         String mode = message.properties().text(MessageProperty.DELIVERY_MODE);

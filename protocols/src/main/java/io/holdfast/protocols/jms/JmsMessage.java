@@ -20,7 +20,6 @@ import io.holdfast.v1.TypedValue;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +39,6 @@ public record JmsMessage(BrokerMessage stored) {
     private static final Pattern DEATH = Pattern.compile("x-death|x-(first|last)-death-.*");
 
     private static final String ESCAPE = HeaderNames.JMS_ESCAPE_PREFIX;
-    private static final String DELAY = "AMQ_SCHEDULED_DELAY";
     private static final int SHORT_BYTES_MAX = 255;
 
     private static String escaped(MessageProperty property) {
@@ -191,13 +189,12 @@ public record JmsMessage(BrokerMessage stored) {
             if (name.getBytes(UTF_8).length > SHORT_BYTES_MAX) {
                 throw Refusal.invalid("shorten the name of a property to " + SHORT_BYTES_MAX + " bytes");
             }
+            if (JmsFields.asksForSchedule(name, value)) {
+                throw Refusal.invalid("use only " + JmsFields.DELAY + ": " + name + " is not supported");
+            }
             switch (name) {
-                case DELAY -> delayMs = numberOr(TypedValues.describe(value), 0);
-                case "AMQ_SCHEDULED_CRON", "AMQ_SCHEDULED_REPEAT" -> {
-                    if (!Set.of("", "0").contains(TypedValues.describe(value))) {
-                        throw Refusal.invalid("use only " + DELAY + ": " + name + " is not supported");
-                    }
-                }
+                case JmsFields.DELAY -> delayMs = numberOr(TypedValues.describe(value), 0);
+                case "AMQ_SCHEDULED_CRON", "AMQ_SCHEDULED_REPEAT" -> {}
                 // An exchange would take these for routing keys.
                 case "CC", "BCC" -> header(ESCAPE + name, value);
                 default -> header(name.startsWith(JmsFields.PREFIX) ? ESCAPE + name : name, value);

@@ -1,6 +1,5 @@
 package io.holdfast.protocols.rabbitmq.stomp;
 
-import com.google.common.base.CharMatcher;
 import io.holdfast.node.gateway.Logins;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -18,11 +17,6 @@ record ConnectFrame(
         String host,
         @Nullable String clientId) {
     static final String DEFAULT_NAMESPACE = "/";
-
-    private static final CharMatcher OF_ADDRESSES = CharMatcher.inRange('a', 'z')
-            .or(CharMatcher.inRange('A', 'Z'))
-            .or(CharMatcher.inRange('0', '9'))
-            .or(CharMatcher.anyOf(".-_:[]"));
 
     /** @throws StompError if a header is invalid */
     static ConnectFrame of(StompFrame connect) {
@@ -47,10 +41,5 @@ record ConnectFrame(
             return passcode.isEmpty() ? null : "Bearer " + passcode;
         }
         return Logins.basic(user, passcode);
-    }
-
-    /** The specification tells clients to send the name of the server, and lets the server choose a default then. */
-    boolean mayNameMachine() {
-        return OF_ADDRESSES.matchesAllOf(host);
     }
 }

@@ -5,7 +5,6 @@ import com.google.common.base.Utf8;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.holdfast.node.message.BrokerMessage;
-import io.holdfast.node.message.IgnoredArguments;
 import io.holdfast.node.message.JmsFields;
 import io.holdfast.node.message.MessageProperties;
 import io.holdfast.node.message.MessageProperty;
@@ -71,8 +70,10 @@ final class MessageHeaders {
             MessageProperty property = BY_HEADER.get(name);
             if (property != null) {
                 set(properties, property, send, value);
+            } else if (name.equals(JmsFields.DELAY)) {
+                headers.put(BrokerMessage.DELAY, TypedValues.of(Objects.toString(send.number(name, 0, Long.MAX_VALUE))));
             } else if (!OF_SEND.contains(name)) {
-                headers.put(checked(name, destination), TypedValues.of(value));
+                headers.put(checked(name, value), TypedValues.of(value));
             }
         });
         return new BrokerMessage(destination.exchange(), destination.key(), properties.build(), headers, send.body());
@@ -127,12 +128,12 @@ final class MessageHeaders {
         }
     }
 
-    private static String checked(String name, StompDestination destination) {
+    private static String checked(String name, ByteString value) {
         if (name.equals("message-id")) {
             throw StompError.of("Invalid header", "'message-id' is not allowed on 'SEND'. Use 'amqp-message-id'.");
         }
-        if (name.startsWith("AMQ_SCHEDULED_")) {
-            IgnoredArguments.log(name, "a message to", destination.text());
+        if (JmsFields.asksForSchedule(name, TypedValues.of(value))) {
+            throw StompError.invalidHeader(name, "use only " + JmsFields.DELAY);
         }
         if (Utf8.encodedLength(name) > SHORT_BYTES_MAX) {
             throw StompError.invalidHeader(name, "its name may have " + SHORT_BYTES_MAX + " bytes");

@@ -9,6 +9,7 @@ import io.holdfast.node.gateway.OpenConnections;
 import io.holdfast.node.gateway.WebSocketBinding;
 import io.holdfast.node.message.BrokerSession;
 import io.holdfast.node.message.ContentMemory;
+import io.holdfast.protocols.queues.channel.Broker;
 import java.util.List;
 
 /** Serves clients that speak STOMP, on its own port and over WebSocket. */
@@ -27,14 +28,18 @@ public final class StompGateway implements CommandGateway {
      */
     record Shared(
             BrokerSession.Opener broker,
+            ClusterHosts hosts,
             int bodyBytesMax,
             ContentMemory memory,
             GatewayMetrics metrics,
             boolean servesJms) {}
 
-    public StompGateway(GatewayContext gateway, BrokerSession.Opener broker, ContentMemory memory) {
+    public StompGateway(GatewayContext gateway, Broker broker, ContentMemory memory) {
         this(new Shared(
                 broker,
+                ClusterHosts.of(
+                        gateway.config(),
+                        () -> broker.parts().topology().view().all().size() == 1),
                 gateway.config().limits().bodyBytesMax(),
                 memory,
                 gateway.newMetrics(Setting.LISTEN_STOMP_PORT.gateway()),

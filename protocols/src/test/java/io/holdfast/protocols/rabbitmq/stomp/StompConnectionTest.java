@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -44,6 +45,7 @@ class StompConnectionTest {
     private final ScriptedBroker broker = new ScriptedBroker();
     private final ContentMemory memory = new ContentMemory(MemoryShare.of(MEMORY_BYTES));
     private final GatewayMetrics metrics = GatewayMetrics.of(new MetricRegistry(), "stomp");
+    private boolean hasOnlyRoot = true;
     private final List<String> namespaces = new ArrayList<>();
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final StompGateway gateway = new StompGateway(new StompGateway.Shared(
@@ -54,6 +56,7 @@ class StompConnectionTest {
                         : CompletableFuture.failedFuture(
                                 Refusal.of(ErrorReason.ERROR_REASON_NAMESPACE_NOT_FOUND, "create it"));
             },
+            new ClusterHosts(Set.of("node-1.example.com", "proxy:8443"), () -> hasOnlyRoot),
             1 << 20,
             memory,
             metrics,
@@ -158,6 +161,25 @@ class StompConnectionTest {
     void shouldTakeAnUnknownHostForTheNameOfTheMachine() {
         assertThat(connect("host:broker.example.com|")).startsWith("CONNECTED|");
         assertThat(namespaces).containsExactly("broker.example.com", "/");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "shpo, ERROR",
+        "shop.eu, ERROR",
+        "shop:eu, ERROR",
+        "localhost, CONNECTED",
+        "10.0.0.7, CONNECTED",
+        "10.0.0.7:61613, CONNECTED",
+        "::1, CONNECTED",
+        "[::1], CONNECTED",
+        "Node-1.example.com, CONNECTED",
+        "proxy, CONNECTED"
+    })
+    void shouldTakeOnlyAddressesAndOwnNamesForTheRootBesideOtherVirtualHosts(String host, String answer) {
+        hasOnlyRoot = false;
+
+        assertThat(connect("host:" + host + "|")).startsWith(answer + "|");
     }
 
     @Test
@@ -392,6 +414,18 @@ class StompConnectionTest {
                                 "SEND|destination:/topic/a|AMQ_SCHEDULED_DELAY:5||^SUBSCRIBE|id:s|destination:/topic/a|selector:a > 1|activemq.noLocal:true||^"))
                 .isEmpty();
         assertThat(broker.calls).hasSize(2);
+    }
+
+    @Test
+    void shouldObeyTheDelayOfActiveMqAndRefuseItsSchedules() {
+        StompFrame send = new StompFrame(
+                "SEND", Map.of("AMQ_SCHEDULED_DELAY", ByteString.copyFromUtf8("5000")), ByteString.EMPTY);
+        connect();
+
+        assertThat(MessageHeaders.toMessage(send, StompDestination.parse("/queue/q"), 0).delayMs()).isEqualTo(5_000);
+        assertThat(say("SEND|destination:/topic/a|AMQ_SCHEDULED_CRON:0 0 * * *||^"))
+                .startsWith("ERROR|message:Invalid header|");
+        assertThat(broker.calls).isEmpty();
     }
 
     @Test
