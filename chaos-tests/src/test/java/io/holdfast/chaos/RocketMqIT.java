@@ -9,15 +9,20 @@ import static org.apache.rocketmq.client.producer.LocalTransactionState.UNKNOW;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Streams;
 import com.google.common.io.Closer;
 import io.holdfast.chaos.workload.RocketMqSocket;
 import io.holdfast.chaos.workload.RocketMqSocket.Request;
 import io.holdfast.chaos.workload.RocketMqSocket.Response;
 import io.holdfast.client.ConsumerGroupDescription;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
+import io.holdfast.client.Reader;
+import io.holdfast.client.ReaderSettings;
+import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.Transaction;
 import io.holdfast.client.TransactionSettings;
 import java.io.EOFException;
@@ -200,6 +205,23 @@ class RocketMqIT {
 
         assertThat(receive(byTags, 2)).map(RocketMqIT::text).containsExactly("7", "500");
         assertThat(receive(bySql, 2)).map(RocketMqIT::text).containsExactly("50", "500");
+    }
+
+    @Test
+    void shouldStoreTheLargestBatchInOnePiece() throws Exception {
+        create("bulk");
+        List<Message> batch = Stream.generate(() -> new Message("bulk", new byte[150])).limit(10_000).toList();
+        batch.forEach(message -> "abcdefg".chars().forEach(name -> message.putUserProperty(Character.toString(name), "1")));
+
+        for (MessageQueue queue : producer.fetchPublishMessageQueues("bulk")) {
+            producer.send(batch, queue, PATIENCE.toMillis());
+        }
+
+        try (Reader reader = client.newReader(ReaderSettings.builder("bulk").from(Position.earliest()).build())) {
+            List<ReceivedRecord> stored = Streams.stream(reader).toList();
+            assertThat(stored).hasSize(30_000);
+            assertThat(stored.stream().map(ReceivedRecord::appendTimeMs).distinct()).hasSizeLessThanOrEqualTo(3);
+        }
     }
 
     @Test

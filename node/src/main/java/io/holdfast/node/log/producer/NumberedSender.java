@@ -1,6 +1,5 @@
 package io.holdfast.node.log.producer;
 
-import com.google.common.collect.Comparators;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.NodeBatch;
@@ -39,12 +38,7 @@ public final class NumberedSender {
     }
 
     /** The numbers of some records, and their sender. They are above all earlier ones, but can repeat, in any order. */
-    public record Numbers(NumberedSender sender, List<Long> values) {
-        /** If not, the last stored number cannot say which of the records are stored. They then need one batch. */
-        public boolean areRising() {
-            return Comparators.isInStrictOrder(values, Long::compare);
-        }
-    }
+    public record Numbers(NumberedSender sender, List<Long> values) {}
 
     public static Refusal mustReopen() {
         return Refusal.of(

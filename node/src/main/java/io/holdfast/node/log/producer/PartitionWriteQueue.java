@@ -77,11 +77,11 @@ final class PartitionWriteQueue {
 
     /** Messages that belong together wait for the next batch, unless they alone fill this one. */
     private void leaveIncompleteSeries(List<PendingRecord> batch) {
-        if (waiting.isEmpty() || !waiting.element().followsPrevious()) {
+        if (waiting.isEmpty() || waiting.element().mayBeginBatch()) {
             return;
         }
         int start = batch.size() - 1;
-        while (start > 0 && batch.get(start).followsPrevious()) {
+        while (start > 0 && !batch.get(start).mayBeginBatch()) {
             start--;
         }
         while (start > 0 && batch.size() > start) {
@@ -94,9 +94,13 @@ final class PartitionWriteQueue {
         List<PendingRecord> taken = new ArrayList<>();
         List<PendingRecord> smaller = new ArrayList<>();
         int refusedBytes = refused.bytesInBatch();
+        boolean stays = false;
         for (int i = 0; i < passedOver && waiting.element().isScheduled() == refused.isScheduled(); i++) {
             PendingRecord next = waiting.remove();
-            (next.bytesInBatch() < refusedBytes ? smaller : taken).add(next);
+            if (next.mayBeginBatch()) {
+                stays = next.bytesInBatch() < refusedBytes;
+            }
+            (stays ? smaller : taken).add(next);
         }
         putBack(smaller, recordsMax);
         return taken;

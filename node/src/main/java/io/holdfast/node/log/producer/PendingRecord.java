@@ -34,26 +34,19 @@ record PendingRecord(
         boolean isResultQuick,
         PublisherOrder.@Nullable Ticket ticket,
         @Nullable Placement placement) {
-    /** The partition that a client has chosen. The record counts as published to the topic, so it reaches subscribers from the log. */
-    record Placement(int partition, Batching batching) {}
-
-    /** The batch of a record, compared with that of the record before it. */
-    enum Batching {
-        ANY,
-        SAME_IF_ROOM,
-        SAME
-    }
+    /**
+     * The partition that a client has chosen. The record counts as published to the topic, so it reaches subscribers from the log.
+     *
+     * @param isFirst false if the record must share the batch of the record before it, so that all of a send are stored or none
+     */
+    record Placement(int partition, boolean isFirst) {}
 
     PendingRecord withOnResult(Consumer<PublishResult> other) {
         return new PendingRecord(subject, record, scheduled, sendId, other, isResultQuick, ticket, placement);
     }
 
-    boolean followsPrevious() {
-        return placement != null && placement.batching != Batching.ANY;
-    }
-
     boolean mayBeginBatch() {
-        return placement == null || placement.batching != Batching.SAME;
+        return placement == null || placement.isFirst;
     }
 
     /** Whether one batch can have both. */

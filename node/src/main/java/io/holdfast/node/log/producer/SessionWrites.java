@@ -112,7 +112,7 @@ public final class SessionWrites {
     }
 
     /**
-     * Adds records for a partition that their client has chosen.
+     * Adds records for a partition that their client has chosen. They share one batch.
      *
      * @param sent the same records with their due times
      * @param numbers null if the records share the batches of the node
@@ -132,9 +132,6 @@ public final class SessionWrites {
         PublishResult[] results = new PublishResult[records.size()];
         AtomicInteger open = new AtomicInteger(results.length);
         PendingRecord[] pending = new PendingRecord[results.length];
-        PendingRecord.Batching following = numbers == null || numbers.areRising()
-                ? PendingRecord.Batching.SAME_IF_ROOM
-                : PendingRecord.Batching.SAME;
         for (int i = 0; i < pending.length; i++) {
             int index = i;
             Consumer<PublishResult> onResult = result -> {
@@ -158,7 +155,7 @@ public final class SessionWrites {
                     onResult,
                     true,
                     ticket,
-                    new PendingRecord.Placement(partition, i == 0 ? PendingRecord.Batching.ANY : following));
+                    new PendingRecord.Placement(partition, i == 0));
         }
         if (numbers == null) {
             producer.add(topic, pending);

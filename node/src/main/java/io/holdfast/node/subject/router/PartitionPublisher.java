@@ -15,6 +15,7 @@ import io.holdfast.node.request.Principal;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.LogRecord;
 import io.holdfast.record.WallClock;
+import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.OpenProducerRequest;
 import io.holdfast.v1.PublishResult;
 import io.holdfast.v1.Record;
@@ -43,7 +44,7 @@ public final class PartitionPublisher {
     }
 
     /**
-     * Stores the records next to each other, if one batch has room for them.
+     * Stores all records, next to each other, or none.
      *
      * @return fails unless all are stored. It can complete on a thread of Raft, so what follows must be quick
      * @throws Refusal if none is stored
@@ -77,10 +78,18 @@ public final class PartitionPublisher {
             checked.add(record);
             stored.add(log);
         }
-        if (numbers != null && !numbers.areRising()) {
-            limits.checkBatch(stored.stream().mapToLong(LogRecord::sizeInBytes).sum());
-        }
+        checkOneEntry(stored.stream().mapToLong(LogRecord::sizeInBytes).sum());
         return sender.storeAll(row, group.partition(), stored, checked, ticket, numbers);
+    }
+
+    private void checkOneEntry(long bytes) {
+        int bytesMax = router.node.config().limits().topicBatchBytesMax();
+        if (bytes > bytesMax) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
+                    "send smaller batches: with its headers, this one has " + bytes + " bytes, the limit is "
+                            + bytesMax);
+        }
     }
 
     /**

@@ -89,7 +89,7 @@ class TopicWriterTest {
                         false,
                         null,
                         new PendingRecord.Placement(
-                                partition, i == 0 ? PendingRecord.Batching.ANY : PendingRecord.Batching.SAME_IF_ROOM)))
+                                partition, i == 0)))
                 .toArray(PendingRecord[]::new));
     }
 
@@ -106,7 +106,7 @@ class TopicWriterTest {
         addSeries(2, 7, 100_000);
         topic = topic(3);
 
-        for (int records : List.of(3, 4, 5, 2)) {
+        for (int records : List.of(3, 4, 7)) {
             Call call = onlyCall();
             assertThat(call.request().getPartition()).isEqualTo(2);
             assertThat(call.request().hasKeysVersion()).isFalse();

@@ -14,6 +14,7 @@ import io.holdfast.v1.Record;
 import io.holdfast.v1.TopicConfig;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -123,16 +124,32 @@ class NumberedPublisherTest {
     }
 
     @Test
-    void shouldRefuseMoreRecordsWithOneNumberThanABatchHolds() {
+    void shouldRefuseMoreRecordsThanOneEntryHolds() {
         NumberedPublisher publisher = open(true);
         String large = "x".repeat(800_000);
-        var rising = send(publisher, large, 1L, 2L, 3L);
+        var fitting = send(publisher, large, 1L, 1L, 1L);
         scene.log.answerAll(scene.time);
 
-        assertThat(rising).isCompleted();
+        assertThat(fitting).isCompleted();
         RouterScene.assertRefused(
                 ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
-                () -> send(publisher, large, 6L, 6L, 6L).getNow(List.of()));
+                () -> send(publisher, large, LongStream.range(2, 30).boxed().toArray(Long[]::new)).getNow(List.of()));
+    }
+
+    @Test
+    void shouldStoreNothingOfALargeSendWithARefusedRecord() {
+        scene.createTopic("orders", TopicConfig.newBuilder());
+        var publisher = new PartitionPublisher(scene.router, () -> RequestContext.ofNode(1));
+        Record large = record("x".repeat(400_000));
+
+        var before = publisher.publish("orders", 0, List.of(record("a")));
+        var refused = publisher.publish("orders", 0, List.of(large, large, record("b"), record("bad")));
+        var after = publisher.publish("orders", 0, List.of(record("c")));
+        scene.log.answerAll(scene.time);
+
+        assertThat(refused).isCompletedExceptionally();
+        assertThat(List.of(before, after)).noneMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(scene.log.stored).hasSize(2);
     }
 
     private static Record record(String value) {
