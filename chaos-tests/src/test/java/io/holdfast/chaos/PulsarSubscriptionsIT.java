@@ -359,6 +359,25 @@ class PulsarSubscriptionsIT {
         expect(consumer(SubscriptionType.Exclusive).subscribe(), "c", "e");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"Exclusive", "Shared"})
+    void shouldAcknowledgeOnlyItsOwnMessageWithAnIdFromBeforeASeek(SubscriptionType type) throws Exception {
+        topic += type;
+        try (Consumer<String> consumer = consumer(type).subscribe()) {
+            List<MessageId> ids = sendBatch("a", "b", "c");
+            MessageId old = expect(consumer, "a").getMessageId();
+            consumer.seek(ids.get(0));
+            expect(consumer, "b", "c");
+
+            consumer.acknowledge(old);
+
+            consumer.acknowledge(expect(consumer, "b"));
+        }
+        send("d");
+
+        expect(consumer(type).subscribe(), "c", "d");
+    }
+
     @Test
     void shouldGiveASoughtBatchToKeySharedAsSingleMessages() throws Exception {
         List<MessageId> ids = sendBatch("a", "b", "c");
@@ -552,13 +571,19 @@ class PulsarSubscriptionsIT {
     }
 
     @Test
-    void shouldSkipNothingForTheIdOfAnotherCluster() throws Exception {
+    void shouldRefuseTheIdOfAnotherCluster() throws Exception {
         long ledger = ((MessageIdAdv) send("a").get(0)).getLedgerId();
         Consumer<String> consumer = consumer(SubscriptionType.Exclusive).subscribe();
 
-        consumer.seek(new MessageIdImpl(ledger + 1, 0, -1));
+        for (long other : new long[] {ledger - 1, ledger + 1}) {
+            assertThatThrownBy(() -> consumer.seek(new MessageIdImpl(other, 0, -1)))
+                    .hasMessageContaining("another topic or cluster");
+        }
+        assertThatThrownBy(pulsar.newReader().topic(topic).startMessageId(new MessageIdImpl(ledger + 1, 0, -1))::create)
+                .hasMessageContaining("another topic or cluster");
 
-        expect(consumer, "a");
+        send("b");
+        expect(consumer, "b");
     }
 
     @Test

@@ -231,7 +231,8 @@ class PulsarTopicsIT {
                     SchemaFraming.frame(id, sale),
                     new byte[] {0, 126, 0, 0, 0}, // plain Avro
                     SchemaFraming.frame(json, "{}".getBytes(UTF_8)),
-                    SchemaFraming.frame(removed, sale))) {
+                    SchemaFraming.frame(removed, sale),
+                    SchemaFraming.frame(100_001, sale))) {
                 other.send(ProducerRecord.of(topic, null, value)).join();
             }
 
@@ -242,6 +243,7 @@ class PulsarTopicsIT {
                     .isEqualTo(63L);
             assertThatThrownBy(typed.readNext(WAIT, SECONDS)::getValue).isInstanceOf(RuntimeException.class);
             assertThatThrownBy(typed.readNext(WAIT, SECONDS)::getValue).hasStackTraceContaining("no longer has it");
+            assertThatThrownBy(typed.readNext(WAIT, SECONDS)::getValue).hasStackTraceContaining("never had it");
             assertThat(plain.readNext(WAIT, SECONDS).getValue()).isEqualTo(SchemaFraming.frame(id, sale));
         }
     }

@@ -203,6 +203,12 @@ final class DurableSource implements MessageSource, MessageReceiver {
                 connection.holdUntil(accepted, (long) SETTLEMENT_BYTES * unsure.size());
             }
         }
+        // The client may never name the other messages again. After a cumulative acknowledgement, the next one covers them.
+        if (!isCumulative && ack.getMessageIdsList().stream().anyMatch(batch::isAmbiguous)) {
+            List<Long> others = batch.offsets();
+            batch.close();
+            settle(others, Verdict.RELEASE);
+        }
     }
 
     private CompletableFuture<Void> afterAccepts() {

@@ -219,6 +219,9 @@ final class PulsarConsumer {
         if (!request.hasMessageId() && !request.hasMessagePublishTime()) {
             throw PulsarError.notAllowed("seek to a message id or a time");
         }
+        if (request.hasMessageId() && isOfAnotherTopic(request.getMessageId())) {
+            throw foreignId();
+        }
         Start to = request.hasMessageId() ? startAt(request.getMessageId()) : startAt(request.getMessagePublishTime());
         CommandCloseConsumer notice = new CommandCloseConsumer();
         GatewayContext core = session.gateway().core;
@@ -242,12 +245,25 @@ final class PulsarConsumer {
         });
     }
 
+    private boolean isOfAnotherTopic(MessageIdData messageId) {
+        long ledger = messageId.getLedgerId();
+        return ledger >= 0 && ledger != Long.MAX_VALUE && ledger != topicId;
+    }
+
+    private static PulsarError foreignId() {
+        return PulsarError.notAllowed("seek to a time, or to the earliest or latest message: "
+                + "this id is of another topic or cluster, or from before a restore");
+    }
+
     /** The offset can be outside the log. In a seek, the first bit of {@code ack_set} is the index in a producer's batch. */
     Start startAt(MessageIdData messageId) {
         if (messageId.getLedgerId() == Long.MAX_VALUE) {
             return Start.newBuilder().setLatest(true).build();
         }
-        // A copy of a topic can have a lower id than its original, so no other ledger may skip messages.
+        if (messageId.getLedgerId() > topicId) {
+            throw foreignId();
+        }
+        // A reader that reconnects names a lower ledger if its topic was created again. Its program would never see a refusal.
         if (messageId.getLedgerId() != topicId || messageId.getEntryId() < 0) {
             return Start.newBuilder().setEarliest(true).build();
         }

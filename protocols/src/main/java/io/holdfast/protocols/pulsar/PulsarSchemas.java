@@ -42,6 +42,9 @@ record PulsarSchemas(GatewayContext gateway) {
     /** This number plus an id is the version of another protocol's value that begins with the id. */
     private static final long FRAMED = 1L << Integer.SIZE;
 
+    /** Plain Avro can begin with a zero byte too. Registries count up from 1, so a larger number that is unknown is no id. */
+    private static final int FOREIGN_ID_MAX = (1 << 24) - 1;
+
     static Optional<byte[]> versionOfFramed(ByteString value) {
         int id = SchemaFraming.id(value.substring(0, Math.min(value.size(), SchemaFraming.HEADER_BYTES))
                 .asReadOnlyByteBuffer());
@@ -107,8 +110,9 @@ record PulsarSchemas(GatewayContext gateway) {
                     if (refusal.reason() != ErrorReason.ERROR_REASON_SCHEMA_NOT_FOUND) {
                         throw refusal;
                     }
-                    // Plain Avro can begin with a zero byte too.
-                    throw refusal.facts().containsKey("schema_removed") ? unreadable(request) : noSchema(request);
+                    throw id <= FOREIGN_ID_MAX || refusal.facts().containsKey("schema_removed")
+                            ? unreadable(request)
+                            : noSchema(request);
                 })
                 .thenApply(found -> {
                     ByteString avro = found.getSchema().getDefinition().getTextBytes();
@@ -139,8 +143,8 @@ record PulsarSchemas(GatewayContext gateway) {
     private static PulsarError unreadable(CommandGetSchema request) {
         return new PulsarError(
                 ServerError.IncompatibleSchema,
-                "read the message as bytes, or restore its schema: the registry no longer has it for "
-                        + request.getTopic());
+                "read the message of " + request.getTopic()
+                        + " as bytes, or import its schema: the registry never had it, or no longer has it");
     }
 
     private CompletableFuture<BaseCommand> getOrCreate(RequestContext context, CommandGetOrCreateSchema request) {

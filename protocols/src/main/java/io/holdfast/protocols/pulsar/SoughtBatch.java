@@ -125,9 +125,17 @@ final class SoughtBatch {
         return wasEverSent && !records.isEmpty() && id.getLedgerId() == consumer.topicId() && id.getEntryId() == first;
     }
 
-    /** Returns the offsets that the acknowledgement covers. Its {@code ack_set} has the indexes that it leaves out. */
+    /** Without {@code ack_set}, the id can also be that of the first message alone, which the client has kept from before the seek. */
+    boolean isAmbiguous(MessageIdData id) {
+        return isNamedBy(id) && id.getAckSetsCount() == 0;
+    }
+
+    /** Returns the offsets that the acknowledgement certainly covers. Its {@code ack_set} has the indexes that it leaves out. */
     List<Long> acknowledge(MessageIdData id) {
         BitSet left = PulsarConsumer.ackSet(id);
+        if (isAmbiguous(id)) {
+            left.set(1, records.size());
+        }
         unacknowledged.and(left);
         return offsets().stream()
                 .filter(offset -> !left.get((int) (offset - first)))
