@@ -14,6 +14,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.SettledRetention;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.client.TopicPartition;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.URI;
@@ -22,6 +23,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -143,6 +145,20 @@ class NsqIT {
         assertThat(reader.ask("CLS\n")).isEqualTo("CLOSE_WAIT");
         assertThat(Instant.ofEpochSecond(0, first.nanos()))
                 .isBetween(Instant.now().minus(PATIENCE), Instant.now());
+    }
+
+    @Test
+    void shouldKeepTheLongDelayOfARequeue() throws IOException {
+        NsqSocket reader = reader(1, "patient", "c", 1);
+        connect(1).publish("patient", "x");
+
+        reader.write("REQ " + reader.next().id() + " " + Duration.ofDays(400).toMillis() + "\n");
+
+        await("a delay of 9,600 hours", PATIENCE, () -> client.queueGroups()
+                .explain(TopicPartition.of("patient", 0), 0, "c")
+                .explanation()
+                .toString()
+                .matches(".*again in 9(599|600)h.*"));
     }
 
     @Test

@@ -22,7 +22,7 @@ final class SettlementRules {
                     "delay",
                     settlement.getDelay(),
                     extend ? GroupConfigs.LEASE_MS_MIN : 0,
-                    extend ? GroupConfigs.LEASE_MS_MAX : GroupConfigs.RETRY_DELAY_MS_MAX);
+                    extend ? GroupConfigs.LEASE_MS_MAX : GroupConfigs.GIVEN_DELAY_MS_MAX);
         }
     }
 

@@ -112,7 +112,7 @@ class ReceiveCallTest {
     @Test
     void shouldKeepTheLeaseOfAnInvalidSettlement() {
         Settlement.Builder tooLate =
-                Settlement.newBuilder().setOutcome(Outcome.OUTCOME_RETRY).setDelay(Durations.fromDays(31));
+                Settlement.newBuilder().setOutcome(Outcome.OUTCOME_RETRY).setDelay(Durations.fromDays(366_001));
 
         callWithOneRecord()
                 .receive(ReceiveRequest.newBuilder()

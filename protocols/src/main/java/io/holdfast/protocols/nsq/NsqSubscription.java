@@ -11,6 +11,7 @@ import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.message.UnsentMessages;
+import io.holdfast.node.queue.GroupConfigs;
 import io.holdfast.node.request.Errors;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.v1.ErrorReason;
@@ -133,8 +134,7 @@ final class NsqSubscription implements MessageReceiver {
                 finished++;
             }
             case "REQ" -> {
-                message.held.retryAfter(
-                        Duration.ofMillis(Math.min(NsqCommand.DELAY_MS_MAX, command.number(2, Long.MAX_VALUE))));
+                message.held.retryAfter(Duration.ofMillis(command.number(2, GroupConfigs.GIVEN_DELAY_MS_MAX)));
                 requeued++;
                 gateway.topics.activity().add(NsqActivity.Kind.REQUEUES, groupId, 1);
             }

@@ -165,10 +165,9 @@ final class ConsumerAcks {
     /** As in nats-server, a malformed delay is none. */
     private static long delayNanos(String text) {
         try {
-            long nanos = text.startsWith("{")
+            return text.startsWith("{")
                     ? ApiJson.unsigned(ApiJson.parse(text.getBytes(UTF_8)), "delay")
                     : GoDurations.parse(text);
-            return Math.min(nanos, ConsumerDeclaration.DELAY_NANOS_MAX);
         } catch (ApiError malformed) {
             return 0;
         }

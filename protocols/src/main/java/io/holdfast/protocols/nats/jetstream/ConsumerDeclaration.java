@@ -30,7 +30,7 @@ record ConsumerDeclaration(ObjectNode json) {
     private static final int PENDING_MAX = 100_000;
     private static final long LEASE_NANOS_MIN = Duration.ofMillis(100).toNanos();
     private static final long LEASE_NANOS_MAX = Duration.ofHours(12).toNanos();
-    static final long DELAY_NANOS_MAX = Duration.ofDays(30).toNanos();
+    private static final long LEASE_TOTAL_NANOS = Duration.ofDays(30).toNanos();
 
     /** @param limits the {@code consumer_limits} of the stream */
     static ConsumerDeclaration complete(JsonNode request, String name, JsonNode limits) {
@@ -130,8 +130,7 @@ record ConsumerDeclaration(ObjectNode json) {
                 .setJetstreamJson(json.toString())
                 .setDeliverSubject(text("deliver_subject"))
                 .setParkDead(stream.retention() != SettledRetention.SETTLED_RETENTION_KEEP);
-        waits.forEach(wait -> consumer.addExpiryDelays(
-                Durations.fromNanos(Math.min(Math.max(wait, lease) - lease, DELAY_NANOS_MAX))));
+        waits.forEach(wait -> consumer.addExpiryDelays(Durations.fromNanos(Math.max(wait, lease) - lease)));
         if (number("inactive_threshold") > 0) {
             consumer.setIdleMax(Durations.fromNanos(number("inactive_threshold")));
         }
@@ -139,7 +138,7 @@ record ConsumerDeclaration(ObjectNode json) {
                 .setStreamConsumer(consumer)
                 .addAllSubjects(filters())
                 .setLease(Durations.fromNanos(lease))
-                .setLeaseTotalMax(Durations.fromNanos(DELAY_NANOS_MAX))
+                .setLeaseTotalMax(Durations.fromNanos(LEASE_TOTAL_NANOS))
                 .setRetryDelay(Durations.ZERO)
                 .setDiscardDead(true)
                 .setUnlimitedFailures(number("max_deliver") < 0)
