@@ -18,6 +18,8 @@ import com.google.pubsub.v1.SubscriberGrpc;
 import com.google.pubsub.v1.Subscription;
 import com.google.pubsub.v1.Topic;
 import com.google.rpc.ErrorInfo;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.protobuf.StatusProto;
@@ -122,8 +124,23 @@ class StreamingPullIT extends HealthyCluster {
 
         assertThat(few.getDetails(0).unpack(ErrorInfo.class).getMetadataMap())
                 .isEqualTo(Map.of(ids.get(1), "PERMANENT_FAILURE_INVALID_ACK_ID"));
-        assertThat(many.getCode()).isEqualTo(Code.INVALID_ARGUMENT.value());
         assertThat(many.getDetailsList()).isEmpty();
+        assertThat(List.of(few.getCode(), many.getCode()))
+                .as("clients must not take the first id for failed")
+                .containsOnly(Code.ABORTED.value());
+        assertThat(Status.fromThrowable(catchThrowable(() -> acknowledge(2, ids.subList(1, 500)))).getCode())
+                .isEqualTo(Code.INVALID_ARGUMENT);
+
+        ManagedChannel roomy = ManagedChannelBuilder.forTarget(cluster.address(2))
+                .usePlaintext()
+                .maxInboundMetadataSize(4 << 20)
+                .build();
+        var all = AcknowledgeRequest.newBuilder().setSubscription(name).addAllAckIds(ids).build();
+        com.google.rpc.Status listed = StatusProto.fromThrowable(
+                catchThrowable(() -> SubscriberGrpc.newBlockingStub(roomy).acknowledge(all)));
+        roomy.shutdownNow();
+        assertThat(listed.getDetails(0).unpack(ErrorInfo.class).getMetadataMap()).containsOnlyKeys(ids.subList(1, 500));
+        acknowledge(2, ids.subList(0, 1));
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import java.util.IntSummaryStatistics;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -44,6 +45,7 @@ public final class ClientConnection {
     private volatile @Nullable Consumer<String> closeNotice;
 
     private volatile IntSupplier channelCount = () -> 0;
+    private volatile OptionalInt headerBytesMax = OptionalInt.empty();
     private volatile boolean callsApi = true;
     /** Since when bytes have waited for the client without progress; 0 if none do. */
     private volatile long unreadSinceMs;
@@ -89,6 +91,11 @@ public final class ClientConnection {
         return consumers;
     }
 
+    /** The size of the largest list of headers that the client takes, if it has announced one in HTTP/2. */
+    public OptionalInt headerBytesMax() {
+        return headerBytesMax;
+    }
+
     // ---- what protocols report
 
     /** For a port that serves several protocols. */
@@ -114,6 +121,12 @@ public final class ClientConnection {
 
     public void setLibrary(String library) {
         set(identity.getLibrary(), shortened(library.strip()), ClientIdentity.Builder::setLibrary);
+    }
+
+    public void setHeaderBytesMax(int bytes) {
+        if (registry != null) {
+            headerBytesMax = OptionalInt.of(bytes);
+        }
     }
 
     /** For AMQP and STOMP. */

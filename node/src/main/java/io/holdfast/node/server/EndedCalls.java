@@ -49,6 +49,7 @@ final class EndedCalls implements InternalProtocolNegotiator.ProtocolNegotiator 
             }
         });
         StreamSinks.watch(grpc);
+        HeaderLimit.watch(grpc);
         return negotiator.newHandler(grpc);
     }
 

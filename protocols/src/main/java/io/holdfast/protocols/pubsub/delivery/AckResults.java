@@ -5,6 +5,7 @@ import com.google.pubsub.v1.StreamingPullResponse.ModifyAckDeadlineConfirmation;
 import com.google.rpc.ErrorInfo;
 import io.grpc.Status.Code;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.connection.ClientConnection;
 import io.holdfast.protocols.pubsub.resource.PubSubErrors;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.SettleResult;
@@ -19,8 +20,13 @@ final class AckResults {
     private static final String PERMANENT = "PERMANENT_FAILURE_INVALID_ACK_ID";
     private static final String TRANSIENT = "TRANSIENT_FAILURE_UNAVAILABLE";
 
-    /** The list travels in a header, in base64. A channel of gRPC accepts 8 KiB of headers by default. */
-    private static final int LIST_BYTES_MAX = 4000;
+    /** For a client that announces no limit. Node.js takes 64 KiB of headers. */
+    private static final int HEADER_BYTES_USUAL = 56_000;
+
+    private static final int HEADER_BYTES_MAX = 1 << 20;
+
+    /** The other headers of an error, which have its message twice. */
+    private static final int STATUS_BYTES = 2_800;
 
     private final List<String> done = new ArrayList<>();
     private final List<String> invalid = new ArrayList<>();
@@ -62,21 +68,35 @@ final class AckResults {
         }
     }
 
-    /** Throws an error that lists each failed id. Java's client takes the others as confirmed, so a list that is too long is left out. */
-    void checkExactlyOnce() {
+    /**
+     * Throws an error that lists each failed id. Java's client takes the others as confirmed, so a list that is too long is left out. The
+     * other clients judge an id that is not listed by the code: they repeat it if the code is temporary, and otherwise report a failure.
+     *
+     * @param mayRepeatAll false for deadlines. A client that repeats a whole request would extend them without end
+     */
+    void checkExactlyOnce(ClientConnection client, boolean mayRepeatAll) {
         Map<String, String> failures = new HashMap<>();
         invalid.forEach(id -> failures.put(id, PERMANENT));
         toRepeat.forEach(id -> failures.put(id, TRANSIENT));
         if (failures.isEmpty()) {
             return;
         }
-        Code code = toRepeat.isEmpty() ? Code.INVALID_ARGUMENT : Code.UNAVAILABLE;
+        boolean fits = fits(failures, client);
+        // After UNAVAILABLE, Java's client would repeat the call for a minute before it reads the list.
+        Code ofInvalid = !done.isEmpty() && (fits || mayRepeatAll) ? Code.ABORTED : Code.INVALID_ARGUMENT;
+        Code code = toRepeat.isEmpty() ? ofInvalid : Code.UNAVAILABLE;
         String message = toRepeat.isEmpty()
                 ? "acknowledge each message before its deadline: " + invalid.size()
                         + " of the ack ids are expired or malformed"
                 : whyToRepeat;
-        boolean fits = ErrorInfo.newBuilder().putAllMetadata(failures).build().getSerializedSize() <= LIST_BYTES_MAX;
         throw fits ? PubSubErrors.of(code, message, REASON, failures) : PubSubErrors.of(code, message);
+    }
+
+    /** The list travels in a header, in base64. */
+    private static boolean fits(Map<String, String> failures, ClientConnection client) {
+        int headerBytes = Math.min(client.headerBytesMax().orElse(HEADER_BYTES_USUAL), HEADER_BYTES_MAX);
+        return ErrorInfo.newBuilder().putAllMetadata(failures).build().getSerializedSize()
+                <= (headerBytes - STATUS_BYTES) / 4 * 3;
     }
 
     AcknowledgeConfirmation ofAcknowledgements() {

@@ -69,16 +69,16 @@ public final class PullCalls {
     private CompletableFuture<Empty> acknowledge(RequestContext context, AcknowledgeRequest request) {
         Acknowledgements acks = new Acknowledgements();
         request.getAckIdsList().forEach(acks::acknowledge);
-        return settle(context, request.getSubscription(), acks);
+        return settle(context, request.getSubscription(), acks, true);
     }
 
     private CompletableFuture<Empty> modifyDeadline(RequestContext context, ModifyAckDeadlineRequest request) {
         Acknowledgements acks = new Acknowledgements();
         request.getAckIdsList().forEach(id -> acks.modifyDeadline(id, request.getAckDeadlineSeconds()));
-        return settle(context, request.getSubscription(), acks);
+        return settle(context, request.getSubscription(), acks, false);
     }
 
-    private CompletableFuture<Empty> settle(RequestContext context, String name, Acknowledgements acks) {
+    private CompletableFuture<Empty> settle(RequestContext context, String name, Acknowledgements acks, boolean mayRepeatAll) {
         if (acks.isEmpty()) {
             throw Refusal.invalid("send at least one ack id");
         }
@@ -88,7 +88,7 @@ public final class PullCalls {
                 .thenCompose(subscription -> acks.settle(gateway.operations(), context, subscription)
                         .thenAccept(
                                 subscription.entry().getExactlyOnce()
-                                        ? AckResults::checkExactlyOnce
+                                        ? results -> results.checkExactlyOnce(context.client(), mayRepeatAll)
                                         : AckResults::checkAtLeastOnce))
                 .thenApply(ok -> Empty.getDefaultInstance());
     }
