@@ -5,7 +5,6 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.holdfast.v1.TypedValue;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -68,15 +67,5 @@ public record BrokerMessage(
                 Objects.requireNonNullElse(Longs.tryParse(delay.getText().toStringUtf8()), 0L);
             default -> Objects.requireNonNullElse(TypedValues.integer(delay), 0L);
         };
-    }
-
-    /** For the relay, which cannot refuse a record. The record can be older than the exchange that delays it, or be a dead letter. */
-    public BrokerMessage withRelayableDelay() {
-        if (delayMs() <= RELAYED_DELAY_MAX.toMillis()) {
-            return this;
-        }
-        Map<String, TypedValue> changed = new LinkedHashMap<>(headers);
-        changed.put(delayHeader(), TypedValues.of(RELAYED_DELAY_MAX.toMillis()));
-        return withHeaders(changed);
     }
 }

@@ -19,6 +19,7 @@ public final class QueueServices implements AutoCloseable {
     private final QueueTicker ticker;
     private final SweepTicker sweeps;
     private final GroupDrains drains;
+    private final DirectLetters directLetters;
     private final TemporaryDeadLetterRoute temporaryLetters;
     private final SnapshotServices snapshots;
     private final PushGroups push;
@@ -52,7 +53,8 @@ public final class QueueServices implements AutoCloseable {
                 .add(new DeadLetterOperations(node.headers(), node.access(), groups::get, letters, redrive).service());
         snapshots = new SnapshotServices(node, log.appends(), new GroupsAtSnapshots(node, groups, local));
         DeadLetterWriter writer = new DeadLetterWriter(node, log.appends());
-        temporaryLetters = new TemporaryDeadLetterRoute(exchanges, writer, node.executor());
+        directLetters = new DirectLetters(node, writer);
+        temporaryLetters = new TemporaryDeadLetterRoute(exchanges, directLetters);
         DeadLetterMover mover = new DeadLetterMover(
                 state,
                 node.access().isEnforced(),
@@ -69,6 +71,10 @@ public final class QueueServices implements AutoCloseable {
 
     public LocalQueues local() {
         return local;
+    }
+
+    public DirectLetters directLetters() {
+        return directLetters;
     }
 
     public DeadLetterRoute temporaryLetters() {

@@ -7,6 +7,7 @@ import io.holdfast.internal.v1.AwaitRelayRequest;
 import io.holdfast.internal.v1.AwaitRelayResponse;
 import io.holdfast.internal.v1.RelayServiceGrpc;
 import io.holdfast.node.log.AppendValidator;
+import io.holdfast.node.queue.DirectLetters;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
@@ -33,13 +34,15 @@ final class LogRelay implements AutoCloseable {
     private final NodeContext node;
     private final RelayRoutes routes;
     private final AppendValidator appends;
+    private final DirectLetters letters;
     private final Map<PartitionReplica, PartitionRelay> relays = new ConcurrentHashMap<>();
     private final List<RepeatedTask> rounds;
 
-    LogRelay(BrokerContext parts, RelayRoutes routes, AppendValidator appends) {
+    LogRelay(BrokerContext parts, RelayRoutes routes, AppendValidator appends, DirectLetters letters) {
         this.parts = parts;
         this.routes = routes;
         this.appends = appends;
+        this.letters = letters;
         node = parts.node();
         node.api()
                 .addInternal(ApiService.of(RelayServiceGrpc.getServiceDescriptor())
@@ -61,7 +64,7 @@ final class LogRelay implements AutoCloseable {
     }
 
     private PartitionRelay relay(PartitionReplica replica) {
-        return relays.computeIfAbsent(replica, absent -> new PartitionRelay(parts, routes, replica));
+        return relays.computeIfAbsent(replica, absent -> new PartitionRelay(parts, routes, letters, replica));
     }
 
     private void tick() {

@@ -7,9 +7,9 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.relay.RelayRange;
 import io.holdfast.consensus.relay.ReplicaRelay;
 import io.holdfast.internal.v1.RelayProgress;
+import io.holdfast.node.queue.DirectLetters;
 import io.holdfast.node.request.Errors;
 import io.holdfast.protocols.queues.channel.BrokerContext;
-import io.holdfast.protocols.queues.channel.MessageCopy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +45,7 @@ final class PartitionRelay {
 
     private final BrokerContext parts;
     private final RelayRoutes routes;
+    private final DirectLetters letters;
     private final PartitionReplica replica;
     private final long term;
     private final long generation;
@@ -84,9 +85,10 @@ final class PartitionRelay {
         }
     }
 
-    PartitionRelay(BrokerContext parts, RelayRoutes routes, PartitionReplica replica) {
+    PartitionRelay(BrokerContext parts, RelayRoutes routes, DirectLetters letters, PartitionReplica replica) {
         this.parts = parts;
         this.routes = routes;
+        this.letters = letters;
         this.replica = replica;
         term = replica.group().term();
         generation = replica.relay().generation();
@@ -137,8 +139,8 @@ final class PartitionRelay {
             resume();
             lagging.values().removeIf(cursor -> !cursor.isBusy && !main.isBusy && cursor.offset == main.offset);
             replica.relay().setBlocked(!lagging.isEmpty());
-            advance(main, copy -> !lagging.containsKey(RelayPass.queueOf(copy)));
-            lagging.forEach((queue, cursor) -> advance(cursor, copy -> RelayPass.queueOf(copy) == queue));
+            advance(main, queue -> !lagging.containsKey(queue));
+            lagging.forEach((queue, cursor) -> advance(cursor, other -> other == queue));
             long passed = lowest(cursors().filter(cursor -> !cursor.isFull));
             waits.stream().filter(wait -> wait.offset <= passed).forEach(wait -> wait.result.complete(null));
             waits.removeIf(wait -> wait.result.isDone());
@@ -193,7 +195,7 @@ final class PartitionRelay {
         return cursors.mapToLong(cursor -> cursor.offset).min().orElseThrow();
     }
 
-    private void advance(Cursor cursor, Predicate<MessageCopy> isWanted) {
+    private void advance(Cursor cursor, LongPredicate isWanted) {
         if (cursor.isBusy || cursor.awaitsTick) {
             return;
         }
@@ -216,7 +218,7 @@ final class PartitionRelay {
                 .prove()
                 .thenComposeAsync(
                         ok -> replica.relay().mayHaveQueues()
-                                ? new RelayPass(parts, routes, replica, isWanted, cursor.recordsMax).run(ranges, stable)
+                                ? new RelayPass(parts, routes, letters, replica, isWanted, cursor.recordsMax).run(ranges, stable)
                                 : CompletableFuture.completedFuture(new RelayPass.Result(stable, Map.of())),
                         thread)
                 .whenCompleteAsync(

@@ -9,6 +9,8 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.relay.RelayRange;
 import io.holdfast.internal.v1.RelayTerms;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.queue.DirectLetters;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.ReplicaRecords;
 import io.holdfast.node.task.FutureSequencer;
@@ -20,6 +22,7 @@ import io.holdfast.protocols.queues.channel.PublishOutcome;
 import io.holdfast.record.LogRecord;
 import io.holdfast.subject.RecordSubjects;
 import io.holdfast.subject.Subject;
+import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -34,7 +37,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** One step of a {@link PartitionRelay}: reads some records, and sends their copies to the bound AMQP queues. */
@@ -45,10 +48,15 @@ final class RelayPass {
     /** The answers of a temporary queue can wait for its consumers. */
     private static final Duration TEMPORARY_PATIENCE = Duration.ofSeconds(2);
 
+    private static final String OVERDELAYED = "its delay exceeds " + BrokerMessage.RELAYED_DELAY_MAX.toDays() + " days";
+
     private final BrokerContext parts;
     private final RelayRoutes routes;
+    private final DirectLetters letters;
     private final PartitionReplica replica;
-    private final Predicate<MessageCopy> isWanted;
+    /** By {@link #queueOf}. */
+    private final LongPredicate isWanted;
+
     private final CopySender copySender;
     private final FutureSequencer sequencer;
     private final MemoryShare memory;
@@ -95,11 +103,13 @@ final class RelayPass {
     RelayPass(
             BrokerContext parts,
             RelayRoutes routes,
+            DirectLetters letters,
             PartitionReplica replica,
-            Predicate<MessageCopy> isWanted,
+            LongPredicate isWanted,
             int recordsMax) {
         this.parts = parts;
         this.routes = routes;
+        this.letters = letters;
         this.replica = replica;
         this.isWanted = isWanted;
         recordsLeft = recordsMax;
@@ -110,10 +120,14 @@ final class RelayPass {
     }
 
     /** Identifies the queue of a copy: the id of its topic, or the negated id of a temporary queue. */
-    static long queueOf(MessageCopy copy) {
+    private static long queueOf(MessageCopy copy) {
         return copy instanceof MessageCopy.Logged logged
                 ? logged.topic().getTopicId()
-                : -((MessageCopy.Temporary) copy).queue().getQueueId();
+                : queueOf(((MessageCopy.Temporary) copy).queue());
+    }
+
+    private static long queueOf(DeclaredQueue queue) {
+        return queue.hasLogged() ? queue.getLogged().getTopicId() : -queue.getQueueId();
     }
 
     /**
@@ -175,17 +189,24 @@ final class RelayPass {
                 RecordSubjects.without(record),
                 topic.getName(),
                 LiveMessage.Origin.LOG);
-        List<MessageCopy> copies;
+        SubjectRoutes.Relayed relayed;
         try {
-            copies = copies(message, terms).stream().filter(isWanted).toList();
+            relayed = route(message, terms);
         } catch (Refusal invalid) {
             stopAt(offset, invalid);
             return;
         }
-        if (copies.isEmpty()) {
+        List<MessageCopy> copies = relayed.copies().stream()
+                .filter(copy -> isWanted.test(queueOf(copy)))
+                .toList();
+        List<DeclaredQueue> overdelayed = relayed.overdelayed().stream()
+                .filter(queue -> isWanted.test(queueOf(queue)))
+                .toList();
+        int count = copies.size() + overdelayed.size();
+        if (count == 0) {
             return;
         }
-        long bytes = MessageSizes.bytes(record, copies.size());
+        long bytes = MessageSizes.bytes(record, count);
         if (!memory.tryTake(bytes)) {
             stopAt(
                     offset,
@@ -194,7 +215,7 @@ final class RelayPass {
             return;
         }
         takenBytes += bytes;
-        bytesLeft -= MessageSizes.bytes(record) * copies.size();
+        bytesLeft -= MessageSizes.bytes(record) * count;
         recordsLeft--;
         CompletableFuture<PublishOutcome> all = CompletableFuture.completedFuture(PublishOutcome.GONE);
         for (MessageCopy copy : copies) {
@@ -204,6 +225,10 @@ final class RelayPass {
                 temporaryQueues.add(queueOf(copy));
             }
             all = all.thenCombine(one, PublishOutcome::and);
+        }
+        for (DeclaredQueue queue : overdelayed) {
+            sent.computeIfAbsent(queueOf(queue), first -> new ArrayList<>())
+                    .add(sendDeadLetter(queue, relayed.message(), offset));
         }
         all.thenAccept(parts.metrics()::fromSubject);
     }
@@ -215,15 +240,15 @@ final class RelayPass {
     }
 
     /** Routes again if a route was removed meanwhile, because the search may have missed it. */
-    private List<MessageCopy> copies(LiveMessage message, RelayTerms terms) {
+    private SubjectRoutes.Relayed route(LiveMessage message, RelayTerms terms) {
         while (true) {
-            List<MessageCopy> copies = routesByTerms
+            SubjectRoutes.Relayed relayed = routesByTerms
                     .computeIfAbsent(
                             terms, absent -> routes.with(image, replica.relay().removedRoutes(image, terms)))
-                    .copies(message);
+                    .relayed(message);
             MetadataImage now = parts.node().state().image();
             if (now.routesVersion() == image.routesVersion()) {
-                return copies;
+                return relayed;
             }
             image = now;
             routesByTerms.clear();
@@ -237,12 +262,21 @@ final class RelayPass {
             if (outcome == PublishOutcome.STORED || outcome == PublishOutcome.GONE || isFinal(copy, outcome)) {
                 return outcome;
             }
-            misses.merge(
-                    queueOf(copy),
-                    new Miss(name(copy), offset, outcome),
-                    (one, other) -> one.offset < other.offset ? one : other);
+            missed(queueOf(copy), new Miss(name(copy), offset, outcome));
             return PublishOutcome.GONE;
         });
+    }
+
+    private CompletableFuture<Void> sendDeadLetter(DeclaredQueue queue, BrokerMessage message, long offset) {
+        return FutureFailures.caught(() -> letters.store(queue, message, OVERDELAYED))
+                .exceptionally(failure -> {
+                    missed(queueOf(queue), new Miss(queue.getDeclaration().getName(), offset, PublishOutcome.FAILED));
+                    return null;
+                });
+    }
+
+    private void missed(long queue, Miss miss) {
+        misses.merge(queue, miss, (one, other) -> one.offset < other.offset ? one : other);
     }
 
     /** Whether a copy that a temporary queue has not stored is not repeated. */

@@ -12,8 +12,10 @@ import io.holdfast.node.subject.router.BoundQueues;
 import io.holdfast.protocols.queues.channel.CopyRouter;
 import io.holdfast.protocols.queues.channel.MessageCopy;
 import io.holdfast.protocols.queues.exchange.route.MessageRoute;
+import io.holdfast.protocols.queues.exchange.route.RoutingKeys;
 import io.holdfast.protocols.queues.exchange.route.SubjectMessages;
 import io.holdfast.record.DeclaredNames;
+import io.holdfast.v1.DeclaredQueue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,9 @@ final class SubjectRoutes {
     /** @param message null if the search did not need it */
     record Match(
             LiveMessage live, MessageRoute route, @Nullable BrokerMessage message) implements BoundQueues.Routed {}
+
+    /** @param overdelayed the queues that cannot delay the message for so long. They get it as a dead letter, and no copy */
+    record Relayed(List<MessageCopy> copies, List<DeclaredQueue> overdelayed, BrokerMessage message) {}
 
     SubjectRoutes(ClusterState state, CopyRouter copies, boolean isSecured) {
         this(state, copies, isSecured, null);
@@ -62,26 +67,43 @@ final class SubjectRoutes {
     }
 
     /**
-     * Leaves out the home, which has the message already, and can be the topic of a queue.
+     * The copies of a stored record. It can be older than the binding or the exchange that delays it, so its delay can be too long.
      *
      * @throws Refusal if the message is invalid for queues
      */
-    List<MessageCopy> copies(LiveMessage live) {
+    Relayed relayed(LiveMessage live) {
         Match match = route(live);
-        return match == null ? List.of() : copies(match);
+        if (match == null) {
+            return new Relayed(List.of(), List.of(), BrokerMessage.EMPTY);
+        }
+        BrokerMessage message = message(match);
+        MessageRoute route = match.route;
+        if (message.delayMs() <= BrokerMessage.RELAYED_DELAY_MAX.toMillis()) {
+            return new Relayed(copies(live, message, route), List.of(), message);
+        }
+        return new Relayed(
+                copies(live, message, new MessageRoute(route.queues(), List.of(), false, false)),
+                route.delayed().stream()
+                        .filter(queue -> !queue.getLogged().getTopic().equals(live.home()))
+                        .toList(),
+                RoutingKeys.withoutHidden(message));
     }
 
     /** The caller may change the list. */
     List<MessageCopy> copies(Match match) {
-        LiveMessage live = match.live;
-        BrokerMessage message = match.message == null ? message(live) : match.message;
-        if (isSecured && live.origin() != LiveMessage.Origin.PUBLISHER) { // the log does not say who has written it
-            message = message.withProperties(message.properties().with(MessageProperty.USER_ID, null));
-        }
-        if (live.origin() == LiveMessage.Origin.LOG && !match.route.delayed().isEmpty()) {
-            message = message.withRelayableDelay();
-        }
-        List<MessageCopy> made = copies.make(message, match.route).copies();
+        return copies(match.live, message(match), match.route);
+    }
+
+    private BrokerMessage message(Match match) {
+        BrokerMessage message = match.message == null ? message(match.live) : match.message;
+        return isSecured && match.live.origin() != LiveMessage.Origin.PUBLISHER // the log does not say who has written it
+                ? message.withProperties(message.properties().with(MessageProperty.USER_ID, null))
+                : message;
+    }
+
+    /** Leaves out the home, which has the message already, and can be the topic of a queue. */
+    private List<MessageCopy> copies(LiveMessage live, BrokerMessage message, MessageRoute route) {
+        List<MessageCopy> made = copies.make(message, route).copies();
         made.removeIf(copy -> copy instanceof MessageCopy.Logged logged
                 && logged.topic().getName().equals(live.home()));
         return made;
