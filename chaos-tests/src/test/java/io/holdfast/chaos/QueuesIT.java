@@ -412,7 +412,7 @@ class QueuesIT extends QueueCluster {
                 settlement(held, Outcome.OUTCOME_ACCEPT).setOutcomeValue(77),
                 settlement(held, Outcome.OUTCOME_EXTEND).setDelay(millis(1)),
                 settlement(held, Outcome.OUTCOME_EXTEND).setDelay(Durations.MAX_VALUE),
-                settlement(held, Outcome.OUTCOME_RETRY).setDelay(seconds(31 * 86_400)));
+                settlement(held, Outcome.OUTCOME_RETRY).setDelay(Durations.fromDays(366_001)));
         SettleRequest.Builder mixed =
                 SettleRequest.newBuilder().setTopic("sense").setGroup("g");
         settlements.forEach(mixed::addSettlements);

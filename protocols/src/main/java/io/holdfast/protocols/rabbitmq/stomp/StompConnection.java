@@ -157,14 +157,20 @@ final class StompConnection implements CommandConnection.Protocol {
                                     if (failure == null) {
                                         start(login, opened);
                                     } else {
-                                        String why = Errors.refusal(failure).message();
-                                        fail(BAD_CONNECT, "Virtual host '" + login.host() + "' access denied: " + why);
+                                        refuseHost(login, Errors.refusal(failure));
                                     }
                                     return null;
                                 },
                                 connection::execute));
             }
         });
+    }
+
+    private void refuseHost(ConnectFrame login, Refusal why) {
+        String advice = why.reason() == ErrorReason.ERROR_REASON_NAMESPACE_NOT_FOUND
+                ? ". If that is the name of a server, send the header host:/"
+                : "";
+        fail(BAD_CONNECT, "Virtual host '" + login.host() + "' access denied: " + why.message() + advice);
     }
 
     private CompletableFuture<BrokerSession> open(ConnectFrame login) {
