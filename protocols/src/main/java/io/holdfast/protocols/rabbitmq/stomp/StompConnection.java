@@ -157,8 +157,7 @@ final class StompConnection implements CommandConnection.Protocol {
                                     if (failure == null) {
                                         start(login, opened);
                                     } else {
-                                        String why = Errors.refusal(failure).message();
-                                        fail(BAD_CONNECT, "Virtual host '" + login.host() + "' access denied: " + why);
+                                        refuseHost(login, Errors.refusal(failure));
                                     }
                                     return null;
                                 },
@@ -167,10 +166,17 @@ final class StompConnection implements CommandConnection.Protocol {
         });
     }
 
+    private void refuseHost(ConnectFrame login, Refusal why) {
+        String advice = why.reason() == ErrorReason.ERROR_REASON_NAMESPACE_NOT_FOUND
+                ? ". If that is the name of a server, send the header host:/"
+                : "";
+        fail(BAD_CONNECT, "Virtual host '" + login.host() + "' access denied: " + why.message() + advice);
+    }
+
     private CompletableFuture<BrokerSession> open(ConnectFrame login) {
         CompletableFuture<BrokerSession> opened = open(login.host())
-                .exceptionallyCompose(failure -> login.mayNameMachine()
-                                && Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_NAMESPACE_NOT_FOUND
+                .exceptionallyCompose(failure -> Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_NAMESPACE_NOT_FOUND
+                                && shared.hosts().contains(login.host())
                         ? open(ConnectFrame.DEFAULT_NAMESPACE)
                         : CompletableFuture.failedFuture(failure));
         opened.thenAccept(known -> connection.socket().closed().thenRun(known::close));
