@@ -161,11 +161,15 @@ func (b *batcher[In, Out]) finish(outputs []Out, err error) (temporary *Error) {
 		if e.isSending = false; e.isDone {
 			continue
 		}
+		isInDoubt := e.err != nil && e.err.Outcome != NotApplied
 		if err != nil {
 			e.err = fromCall(err)
 		} else if e.err = b.failureOf(outputs[i]); e.err == nil {
 			e.output, e.isDone = outputs[i], true
 			continue
+		}
+		if isInDoubt && e.err.Reason != "LEASE_LOST" { // whose outcome covers the earlier attempts
+			e.err = e.err.withOutcome(Unknown)
 		}
 		if e.err.canRetry && e.err != errSendAgain {
 			temporary = e.err

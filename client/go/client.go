@@ -43,6 +43,7 @@ type Client struct {
 	end      func()
 
 	messages, replies *batcher[*pb.Record, *pb.MessageResult]
+	sends             sends
 	retryLoggedAt     atomic.Int64 // in seconds since 1970
 }
 
@@ -59,7 +60,7 @@ func NewClient(config Config) (*Client, error) {
 		}
 		security = grpc.WithTransportCredentials(credentials.NewTLS(tls))
 	}
-	client := &Client{config: config, security: security}
+	client := &Client{config: config, security: security, sends: sends{unfinished: map[uint64]bool{}}}
 	client.lifetime, client.end = context.WithCancel(context.Background())
 	// A reply must not wait behind a message whose home is unavailable.
 	client.messages, client.replies = newPublisher(client), newPublisher(client)
@@ -88,8 +89,13 @@ func dial(address string, security grpc.DialOption) (*grpc.ClientConn, error) {
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(80<<20)))
 }
 
-// Close ends all calls in progress with an error.
+// Close waits for the calls of Send, Publish and Reply in progress, for up to 15 s. Then it ends all calls with an error.
 func (c *Client) Close() {
+	if wait := c.sends.earlier(); wait != nil {
+		ctx, cancel := context.WithTimeout(c.lifetime, c.stopTimeout())
+		defer cancel()
+		wait(ctx)
+	}
 	c.end()
 	for _, node := range c.nodes {
 		_ = node.Close() // fails only if it is closed already

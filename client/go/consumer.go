@@ -61,8 +61,9 @@ func (c *Client) NewConsumer(open *pb.ConsumeOpen) *Consumer {
 }
 
 // Run passes the records of the member's partitions to the handler. A record counts as processed when the handler has
-// returned nil. The handler's context ends if the membership is lost. When ctx ends, or the handler returns an error,
-// Run commits the processed records and leaves the group. It returns nil, or that error.
+// returned nil, and the earlier sends of the client have returned. The handler's context ends if the membership is lost.
+// When ctx ends, or the handler returns an error, Run commits the processed records and leaves the group. It returns nil,
+// or that error.
 func (c *Consumer) Run(ctx context.Context, handler func(context.Context, Received) error) error {
 	if handler == nil {
 		return errNoHandler
@@ -78,12 +79,16 @@ func (c *Consumer) run(ctx context.Context, recordsMax int, handler batchHandler
 	}
 	defer c.setRunning(false)
 	var handlerErr error
-	err := c.client.keepOpenInRack(ctx, func(node link, rack *pb.RackPreference, opened func()) error {
+	err := c.client.keepOpenInRack(ctx, func(node link, rack *pb.RackPreference, opened func()) (err error) {
 		m, err := c.join(ctx, node, rack)
 		if err != nil {
 			return err
 		}
-		defer m.leave() // also after a panic
+		defer func() { // also after a panic
+			if m.leave(); handlerErr == nil && m.refused() != nil {
+				handlerErr, err = fmt.Errorf("a send of a handler has failed, so its record comes again: %w", m.refused()), nil
+			}
+		}()
 		opened()
 		err = m.serve(ctx, recordsMax, handler)
 		var again rejoin
@@ -172,7 +177,10 @@ func (c *Consumer) Seek(ctx context.Context, targets ...*pb.SeekTarget) error {
 		// A member that has joined meanwhile may have records from the former place.
 		if c.state.Lock(); err != nil || c.member == nil {
 			return err
+		} else if err = c.member.seek(ctx, request.Targets); err != nil {
+			return fromCall(err).withOutcome(Unknown) // the group has moved already
 		}
+		return nil
 	}
 	return c.member.seek(ctx, request.Targets)
 }

@@ -80,7 +80,7 @@ func TestLogsAnOutageWithoutACallback(t *testing.T) {
 }
 
 func TestCloseFailsTheRecordsThatWait(t *testing.T) {
-	client, reports := reporting(t, Config{Addresses: closedAddress()})
+	client, reports := reporting(t, Config{Addresses: closedAddress(), RequestTimeout: time.Second})
 	sent := start(func() error {
 		_, err := client.NewProducer("any").Send(background, records("a")...)
 		return err

@@ -12,7 +12,11 @@ import (
 type input struct {
 	receiver context.Context // ends when the consumer or worker stops
 	// finish makes the input a part of a transaction.
-	finish  func(context.Context, link, *pb.TransactionRef) error
+	finish func(context.Context, link, *pb.TransactionRef) error
+	// refuse gets the failure of a send that the handler cannot have seen. refusal returns such a failure, or nil.
+	refuse  func(*Error)
+	refusal func() *Error
+	isOver  atomic.Bool // the handler has returned, or its transaction commits
 	isTaken atomic.Bool
 	result  atomic.Pointer[inputResult]
 }
@@ -33,14 +37,27 @@ func (in *input) outcome() *inputResult {
 	return &inputResult{fillErr: invalid("the handler has ended before its transaction")}
 }
 
-// handle returns nil if the records can be acknowledged.
-func (m *member) handle(ctx context.Context, records []Received, handler batchHandler) error {
+// awaitSends waits for the sends outside a transaction. After a failure, the transaction must not commit.
+func (in *input) awaitSends(ctx context.Context, all *sends) *Error {
+	in.isOver.Store(true)
+	if wait := all.earlier(); wait != nil && !wait(ctx) {
+		return expired(ctx.Err(), NotApplied)
+	} else if failure := in.refusal(); failure != nil {
+		return failure.withOutcome(NotApplied)
+	}
+	return nil
+}
+
+// handle returns nil if the records can be acknowledged. The member has processed so many records before them.
+func (m *member) handle(ctx context.Context, before uint64, records []Received, handler batchHandler) error {
 	in := &input{receiver: ctx, finish: func(ctx context.Context, node link, ref *pb.TransactionRef) error {
 		request := &pb.CommitOffsetsRequest{Group: m.open.Group, MemberId: m.id, Offsets: offsetsAfter(records), Transaction: ref}
 		response, err := pb.NewConsumerGroupServiceClient(node).CommitOffsets(ctx, request)
 		return firstFailure(response.GetResults(), err)
 	}}
+	in.refuse, in.refusal = func(failure *Error) { m.refuse(before, failure) }, m.refused
 	err := handler(context.WithValue(m.ctx, inputKey{}, in), records)
+	in.isOver.Store(true)
 	switch result := in.outcome(); {
 	case result == nil:
 	case result.commitErr != nil && canContinueAfter(result.commitErr) && (err == nil || errors.Is(err, result.commitErr)):

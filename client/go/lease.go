@@ -23,7 +23,8 @@ type job struct {
 	offset          uint64
 	arrival         time.Time
 	lease, leaseMax time.Duration
-	end             atomic.Int64 // of the lease, as the time after the arrival
+	end             atomic.Int64          // of the lease, as the time after the arrival
+	refusal         atomic.Pointer[Error] // of a send that has failed after the handler
 
 	leased, extending       context.Context
 	endLease, stopExtending func()

@@ -26,10 +26,15 @@ type member struct {
 	err         error
 
 	// These count from the start of the stream.
-	begun, processed, acknowledged uint64
-	deletions, handledAssignments  uint64
-	acknowledgedAt                 time.Time
-	isResponseDone                 bool // the last record that was begun is the last of its response
+	begun, processed, acknowledged           uint64
+	deletions, handledAssignments            uint64
+	reportedDeletions, acknowledgedDeletions uint64
+	acknowledgedAt                           time.Time
+	isResponseDone                           bool // the last record that was begun is the last of its response
+
+	isHolding bool   // an acknowledgement waits for sends
+	refusal   *Error // a send has failed, so no record from refusedAt on is acknowledged
+	refusedAt uint64
 
 	// sentRewind awaits its answer. nextRewind collects the changes since.
 	sentRewind, nextRewind *rewind
@@ -105,28 +110,28 @@ func (m *member) add(response *pb.ConsumeResponse) {
 	}
 }
 
-// serve returns nil when ctx ends or the stream fails, or else the error of a handler.
+// serve returns nil when ctx ends, or the stream or a send fails, or else the error of a handler.
 func (m *member) serve(ctx context.Context, recordsMax int, handler batchHandler) (err error) {
 	m.state.Lock()
 	defer m.state.Unlock()
 	hasWork := func() bool {
 		// The node of a silent stream may be gone, and its partitions may have a new owner.
-		return m.err != nil || len(m.assignments) > 0 || len(m.responses) > 0 && time.Since(m.heardAt) <= keepAliveInterval
+		return m.err != nil || m.refusal != nil || len(m.assignments) > 0 || len(m.responses) > 0 && time.Since(m.heardAt) <= keepAliveInterval
 	}
 	for err == nil {
 		if !hasWork() || m.isResponseDone || time.Since(m.acknowledgedAt) > acknowledgeInterval {
 			m.acknowledge()
 		}
 		switch {
-		case !m.state.await(ctx, hasWork) || ctx.Err() != nil || m.err != nil:
+		case !m.state.await(ctx, hasWork) || ctx.Err() != nil || m.err != nil || m.refusal != nil:
 			return nil
 		case len(m.assignments) > 0:
 			m.assign()
 		case m.responses[0].Deleted != nil:
 			err = m.handleDeletion()
 		default:
-			records := m.take(recordsMax)
-			if m.unlocked(func() { err = m.handle(ctx, records, handler) }); err == nil {
+			before, records := m.processed, m.take(recordsMax)
+			if m.unlocked(func() { err = m.handle(ctx, before, records, handler) }); err == nil {
 				m.processed += uint64(len(records))
 			}
 		}
@@ -161,7 +166,8 @@ func (m *member) handleDeletion() (err error) {
 	m.deletions++
 	m.acknowledge()
 	if m.unlocked(func() { err = handleDeleted(m.OnDeleted, "Handler.Deleted or Consumer.OnDeleted", topic, deleted) }); err == nil {
-		m.send(&pb.ConsumeRequest{Request: &pb.ConsumeRequest_ProcessedDeletions{ProcessedDeletions: m.deletions}})
+		m.reportedDeletions = m.deletions
+		m.acknowledge()
 	}
 	return err
 }
@@ -181,11 +187,61 @@ func (m *member) take(recordsMax int) (records []Received) {
 	return records
 }
 
+// acknowledge does not wait. While earlier sends are in progress, a goroutine holds the acknowledgement back.
 func (m *member) acknowledge() {
-	if m.processed > m.acknowledged {
-		m.acknowledged, m.acknowledgedAt = m.processed, time.Now()
-		m.send(&pb.ConsumeRequest{Request: &pb.ConsumeRequest_Processed{Processed: m.processed}})
+	processed, deletions := m.processed, m.reportedDeletions
+	if m.isHolding || processed == m.acknowledged && deletions == m.acknowledgedDeletions {
+		return
 	}
+	m.acknowledgedAt = time.Now()
+	wait := m.client.sends.earlier()
+	if wait == nil {
+		m.sendCounts(processed, deletions)
+		return
+	}
+	m.isHolding = true
+	go func() {
+		if wait(m.ctx) {
+			m.state.Lock()
+			defer m.state.Unlock()
+			m.sendCounts(processed, deletions)
+			if m.isHolding = false; m.refusal == nil {
+				m.acknowledge()
+			}
+			m.state.notify()
+		}
+	}()
+}
+
+func (m *member) sendCounts(processed, deletions uint64) {
+	if m.ctx.Err() != nil {
+		return // the end of the stream has cancelled the sends
+	} else if m.refusal != nil {
+		processed, deletions = min(processed, m.refusedAt), 0
+	}
+	if processed > m.acknowledged {
+		m.acknowledged = processed
+		m.send(&pb.ConsumeRequest{Request: &pb.ConsumeRequest_Processed{Processed: processed}})
+	}
+	if deletions > m.acknowledgedDeletions {
+		m.acknowledgedDeletions = deletions
+		m.send(&pb.ConsumeRequest{Request: &pb.ConsumeRequest_ProcessedDeletions{ProcessedDeletions: deletions}})
+	}
+}
+
+func (m *member) refuse(before uint64, failure *Error) {
+	m.state.Lock()
+	defer m.state.Unlock()
+	if m.ctx.Err() == nil && (m.refusal == nil || before < m.refusedAt) {
+		m.refusal, m.refusedAt = failure, before
+		m.state.notify()
+	}
+}
+
+func (m *member) refused() *Error {
+	m.state.Lock()
+	defer m.state.Unlock()
+	return m.refusal
 }
 
 // rewind gives back the records that are not begun, and tells the node the paused partitions and the seeks.
@@ -238,10 +294,11 @@ func (m *member) leave() {
 	if err == nil {
 		callWithRest(m.OnRevoked, m.announced, nil)
 		m.state.Lock()
+		defer time.AfterFunc(m.client.stopTimeout(), m.cancel).Stop()
 		m.acknowledge()
+		m.state.await(m.ctx, func() bool { return !m.isHolding })
 		m.isLeaving = true
 		_ = m.stream.CloseSend() // never fails
-		defer time.AfterFunc(m.client.stopTimeout(), m.cancel).Stop()
 		m.state.await(context.Background(), func() bool { return m.err != nil })
 		m.state.Unlock()
 		if err = m.failure(); err == errStreamEnded {

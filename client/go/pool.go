@@ -2,6 +2,7 @@ package holdfast
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"runtime/debug"
 	"sync"
@@ -123,11 +124,12 @@ func (p *pool) dispatch() {
 
 func (p *pool) run(j *job) {
 	var err error
-	began, hasReturned, in := time.Now(), false, &input{receiver: p.ctx, finish: j.accept}
+	began, hasReturned, in := time.Now(), false, &input{receiver: p.ctx, finish: j.accept, refuse: j.refusal.Store, refusal: j.refusal.Load}
 	defer func() {
 		if cause := recover(); !hasReturned { // after a panic or runtime.Goexit
 			err = fmt.Errorf("the handler has panicked: %v\n%s", cause, debug.Stack())
 		}
+		in.isOver.Store(true)
 		var result *pb.Settlement
 		if outcome := in.outcome(); outcome != nil {
 			result = j.settlementAfterTransaction(outcome, err)
@@ -138,7 +140,11 @@ func (p *pool) run(j *job) {
 		defer p.Unlock()
 		p.running--
 		p.resize(time.Since(began))
-		p.settle(j, result)
+		if result.GetOutcome() == pb.Outcome_OUTCOME_ACCEPT {
+			p.accept(j)
+		} else {
+			p.settle(j, result)
+		}
 		p.dispatch()
 	}()
 	err = p.client.handle(context.WithValue(j.leased, inputKey{}, in), p.poll.Topic, j.delivery.Record.GetRecord(),
@@ -153,6 +159,29 @@ func (p *pool) resize(handlerTime time.Duration) {
 	p.handlerTime += (handlerTime - p.handlerTime) / 8
 	needed := min(time.Duration(p.concurrency)*prefetchTime/(p.handlerTime+1), prefetchMax)
 	p.prefetch = min(int(needed), p.prefetch+prefetchGrowth)
+}
+
+// accept keeps the lease until the earlier sends have returned. The next handler need not wait for that.
+func (p *pool) accept(j *job) {
+	wait := p.client.sends.earlier()
+	if wait == nil && j.refusal.Load() == nil {
+		p.settle(j, j.settlementAfter(nil))
+		return
+	}
+	p.unsettled++
+	go func() {
+		var result *pb.Settlement
+		if wait == nil || wait(p.settling) {
+			result = j.settlementAfter(j.refusal.Load().orNil())
+		} else {
+			j.report("is not settled, and can come again", errors.New("earlier sends are still in progress"))
+		}
+		p.Lock()
+		defer p.Unlock()
+		p.unsettled--
+		p.settle(j, result)
+		p.notify()
+	}()
 }
 
 // settle ends a job without waiting for the node.

@@ -29,6 +29,10 @@ func (t *Transactions) RunWithInput(ctx context.Context, fill func(*Transaction)
 		committing, cancel = context.WithDeadline(committing, deadline)
 		defer cancel()
 	}
+	if failure := in.awaitSends(committing, &t.client.sends); failure != nil {
+		in.result.Store(&inputResult{commitErr: failure})
+		return failure
+	}
 	failure := t.commit(committing, func(ctx context.Context, node link, ref *pb.TransactionRef) error {
 		if err := publishAll(ctx, node, ref, requests); err != nil {
 			return err

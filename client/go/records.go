@@ -51,11 +51,13 @@ func (c *Client) outgoing(ctx context.Context, record *pb.Record) (*pb.Record, i
 // sendRecords waits until each record has a result, or ctx ends. It returns the first error too.
 func sendRecords[Out any](ctx context.Context, calls *batcher[*pb.Record, Out], records []*pb.Record) ([]*entry[*pb.Record, Out], error) {
 	entries := make([]*entry[*pb.Record, Out], len(records))
-	for i, record := range records {
-		copied, bytes, failure := calls.client.outgoing(ctx, record)
-		entries[i] = &entry[*pb.Record, Out]{input: copied, bytes: bytes, err: failure, isDone: failure != nil}
-	}
-	return entries, calls.do(ctx, entries...)
+	return entries, calls.client.sends.track(ctx, func() error {
+		for i, record := range records {
+			copied, bytes, failure := calls.client.outgoing(ctx, record)
+			entries[i] = &entry[*pb.Record, Out]{input: copied, bytes: bytes, err: failure, isDone: failure != nil}
+		}
+		return calls.do(ctx, entries...)
+	})
 }
 
 // handle calls a handler through the hook OnReceive.

@@ -2,6 +2,7 @@ import { type Method } from './api';
 import { HoldfastError } from './errors';
 import type { RackPreference } from './generated/holdfast/v1/RackPreference';
 import type { Hooks } from './records';
+import { Sends } from './sends';
 import { type ClientOptions } from './settings';
 import { Stream } from './stream';
 import { type WaitOptions } from './waiting';
@@ -46,6 +47,7 @@ export declare class Cluster {
     readonly buffers: Set<{
         flush(): Promise<unknown>;
     }>;
+    readonly sends: Sends;
     readonly timeoutMs: number;
     readonly hooks: Hooks;
     isClosed: boolean;

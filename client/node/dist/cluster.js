@@ -8,6 +8,7 @@ const checks_1 = require("./checks");
 const clock_1 = require("./clock");
 const connection_1 = require("./connection");
 const errors_1 = require("./errors");
+const sends_1 = require("./sends");
 const settings_1 = require("./settings");
 const stream_1 = require("./stream");
 const waiting_1 = require("./waiting");
@@ -27,6 +28,7 @@ class Cluster {
     /** What the client must close: the running receivers, and then the buffers with records and the transactions. */
     receivers = new Set();
     buffers = new Set();
+    sends = new sends_1.Sends(this);
     timeoutMs;
     hooks;
     isClosed = false;

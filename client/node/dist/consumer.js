@@ -105,7 +105,7 @@ class Consumer extends receiver_1.Receiver {
         try {
             for await (const [response, stream] of this.cluster.stream(api_1.RecordService.Consume, first, { signal: this.stopped, onFailure: this.#lose })) {
                 if (response.memberId)
-                    this.#member = new membership_1.Membership(stream, response, this.#paused);
+                    this.#member = new membership_1.Membership(stream, response, this.#paused, this.cluster.sends, this.#changed.notify);
                 if (!this.#member)
                     continue;
                 this.#open.previousMemberId = this.#member.id;
@@ -132,12 +132,15 @@ class Consumer extends receiver_1.Receiver {
             await this.#changed.wait();
     };
     async *#consume(sizeMax, pick) {
+        const { sends } = this.cluster;
         this.begin();
         void this.#read();
         try {
             while (!this.stopped.aborted) {
                 const member = this.#member;
                 const response = member?.responses[0];
+                if (member?.refusal)
+                    break; // the close throws it
                 if (member?.failure)
                     await this.#forget(member);
                 else if (this.#failure)
@@ -150,16 +153,19 @@ class Consumer extends receiver_1.Receiver {
                     await member.takeDeletion((deleted) => (0, records_1.reportDeleted)(deleted, this.options));
                 else {
                     const records = member.take(sizeMax);
-                    const unit = this.#unit = { member, response, last: records[records.length - 1], begunAt: performance.now() };
+                    const unit = this.#unit = { member, response, last: records[records.length - 1], begunAt: performance.now(), span: sends.begin() };
                     yield pick(records);
+                    sends.end(unit.span);
                     [this.#unit, this.#lastUnitMs] = [undefined, member.failure ? 0 : performance.now() - unit.begunAt];
-                    member.finish(unit.outcome ? await unit.outcome : 'APPLIED');
+                    member.finish(unit.outcome ? await unit.outcome : 'APPLIED', unit.span);
                     if (member.responses[0] !== response || performance.now() - this.#acknowledgedAt > ACKNOWLEDGE_INTERVAL_MS)
                         await this.#acknowledge();
                 }
             }
         }
         finally {
+            if (this.#unit)
+                sends.end(this.#unit.span);
             await this.close();
         }
     }
@@ -171,8 +177,16 @@ class Consumer extends receiver_1.Receiver {
         unit.outcome = unit.outcome?.then((earlier) => (earlier === 'NOT_APPLIED' ? outcome : earlier)) ?? outcome;
         const { member, response: { topic, ownershipEpoch }, last: { partition, offset } } = unit;
         const offsets = [{ ownership: { partition: { topic, partition }, ownershipEpoch }, offset: offset + 1 }];
+        // The commit also covers the earlier records.
+        const spans = [...member.held.map(({ span }) => span), unit.span];
         return {
             isSpent: () => false,
+            confirm: async () => {
+                for (const span of spans)
+                    await this.cluster.sends.confirm(span);
+                if (member.refusal)
+                    throw new errors_1.HoldfastError('OWNERSHIP_LOST', `the consumer ends: ${member.refusal.message}`);
+            },
             stage: async (transaction, patience) => {
                 const request = () => ({ group: this.group, memberId: member.id, offsets, transaction });
                 (0, errors_1.checkItems)(await this.cluster.call(api_1.ConsumerGroupService.CommitOffsets, request, patience));
@@ -202,7 +216,7 @@ class Consumer extends receiver_1.Receiver {
         this.#changed.notify();
     }
     async #acknowledge() {
-        this.#member?.acknowledge();
+        void this.#member?.acknowledge();
         this.#acknowledgedAt = performance.now();
         // A loop that never waits for I/O would keep the message from being sent.
         await (0, promises_1.setImmediate)();
@@ -221,12 +235,15 @@ class Consumer extends receiver_1.Receiver {
                 await this.options[member.stream.failure ? 'onLost' : 'onRevoked']?.(owned);
         }
         finally {
+            await member.acknowledge();
             await member.stream.finish();
             const { failure } = member.stream;
             if (member.processed && failure && !member.failure)
                 this.cluster.warn(`group ${this.group} may deliver processed records again`, failure);
             member.end((0, errors_1.closed)('consumer'));
         }
+        if (member.refusal)
+            throw member.refusal;
     }
 }
 exports.Consumer = Consumer;

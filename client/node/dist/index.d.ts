@@ -2,7 +2,7 @@
 import { Consumer, type ConsumerOptions } from './consumer';
 import { type Check, Checker, type PreparedRecord } from './prepared';
 import { Producer, type ProducerOptions } from './producer';
-import { type Message, type PublishOptions, type PublishResult } from './publisher';
+import { Message, type PublishOptions, type PublishResult } from './publisher';
 import { Reader, type ReaderOptions } from './reader';
 import { type Bytes, type ProducerRecord, type Received } from './records';
 import type { ClientOptions } from './settings';
@@ -42,7 +42,7 @@ export declare class Client implements AsyncDisposable {
     subscribe(subjects: string | readonly string[], options?: SubscribeOptions): Promise<Subscription>;
     /** Returns the first reply. The default timeout is 5 s. */
     request(subject: string, value: Bytes, options?: PublishOptions): Promise<Message>;
-    /** Answers a request that has arrived as a message, a record or a job. */
+    /** Answers a request that has arrived as a message, a record or a job, when the earlier sends are stored. */
     reply(request: {
         replyTo?: string;
     }, value: Bytes, options?: PublishOptions): Promise<PublishResult>;
@@ -56,7 +56,10 @@ export declare class Client implements AsyncDisposable {
     cancelScheduled(topic: string, scheduleId: string, options?: WaitOptions): Promise<void>;
     /** Runs the work on one record or message of a loop inside the hook `aroundHandler`. Workers and checkers do that themselves. */
     handle<Result>(received: Received, handler: () => Result): Result;
-    /** Closes all that receives records. Then it flushes what their handlers may have sent. After a timeout, unfinished calls fail with CLOSED. */
+    /**
+     * Closes all that receives records. Then it flushes what their handlers may have sent, and rejects if a send has failed whose promise
+     * has no handler. After a timeout, unfinished calls fail with CLOSED.
+     */
     close(options?: WaitOptions): Promise<void>;
     [Symbol.asyncDispose](): Promise<void>;
 }

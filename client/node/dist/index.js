@@ -64,9 +64,9 @@ class Client {
     request(subject, value, options = {}) {
         return this.#publisher.request(subject, value, options);
     }
-    /** Answers a request that has arrived as a message, a record or a job. */
+    /** Answers a request that has arrived as a message, a record or a job, when the earlier sends are stored. */
     reply(request, value, options = {}) {
-        return this.#publisher.reply(request, value, options);
+        return request instanceof publisher_1.Message ? request.reply(value, options) : this.#publisher.reply(request, value, options);
     }
     /** Opens a transactional id, and fences the instance that had it. */
     transactions(id, options = {}) {
@@ -90,19 +90,23 @@ class Client {
     handle(received, handler) {
         return (0, records_1.runHandler)(this.#cluster.hooks, received, handler);
     }
-    /** Closes all that receives records. Then it flushes what their handlers may have sent. After a timeout, unfinished calls fail with CLOSED. */
+    /**
+     * Closes all that receives records. Then it flushes what their handlers may have sent, and rejects if a send has failed whose promise
+     * has no handler. After a timeout, unfinished calls fail with CLOSED.
+     */
     async close(options = {}) {
-        const { receivers, buffers } = this.#cluster;
+        const { receivers, buffers, sends } = this.#cluster;
         let isWaiting = false;
         await (0, waiting_1.wait)('close', options, async () => {
             isWaiting = true;
             const closings = await Promise.allSettled([...receivers].map((receiver) => receiver.close()));
-            await Promise.allSettled([...buffers].map((buffer) => buffer.flush()));
+            await Promise.allSettled([sends.all.reach(sends.count), ...[...buffers].map((buffer) => buffer.flush())]);
             isWaiting = false;
             this.#cluster.close(false);
             for (const closing of closings)
                 if (closing.status === 'rejected')
                     throw closing.reason;
+            sends.report();
         }).finally(() => isWaiting && this.#cluster.close(true));
     }
     [Symbol.asyncDispose]() {

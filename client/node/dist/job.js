@@ -27,6 +27,7 @@ exports.Retry = Retry;
 /** A leased record, from its arrival until its settlement. Its times are real ones, because a lease also runs while the event loop is blocked. */
 class Job {
     settlements;
+    sends;
     report;
     delivery;
     bytes;
@@ -39,10 +40,13 @@ class Job {
     /** Of the last transaction that has taken the job. */
     #outcome;
     #isStaged = false;
+    /** Present once the handler has begun. */
+    span;
     #isOver = false;
     /** @param ageMs how long ago the lease may have begun */
-    constructor(settlements, { record, lease, leaseToken, deliveryCount, failureCount }, ageMs, report) {
+    constructor(settlements, sends, { record, lease, leaseToken, deliveryCount, failureCount }, ageMs, report) {
         this.settlements = settlements;
+        this.sends = sends;
         this.report = report;
         this.delivery = Object.assign((0, records_1.fromApi)(settlements.topic, record), { deliveryCount, failureCount, signal: this.#lost.signal });
         this.bytes = this.delivery.headers.reduce((sum, [, value]) => sum + (value?.length ?? 0), this.delivery.value?.length ?? 0);
@@ -62,6 +66,8 @@ class Job {
     }
     /** Call it often. */
     keepLease(extensionMs) {
+        if (this.#isOver)
+            return;
         const sentAt = performance.now();
         this.checkLease();
         if (this.#isStaged || sentAt < this.#extendAt)
@@ -79,12 +85,14 @@ class Job {
     /** Runs the handler, and returns how to settle. A transaction may have done that already. */
     async run(handle, stopped) {
         let settlement = { outcome: 'OUTCOME_ACCEPT', evenIfExpired: true };
+        const span = this.span = this.sends.begin();
         try {
-            await handle();
+            await this.sends.handle(span, handle);
         }
         catch (error) {
             settlement = this.#afterFailure(error, stopped);
         }
+        this.sends.end(span);
         const outcome = this.#outcome && await this.#outcome;
         this.checkLease();
         if (!outcome)
@@ -93,7 +101,14 @@ class Job {
             return undefined;
         return this.#isStaged || settlement.outcome === 'OUTCOME_ACCEPT' ? { outcome: 'OUTCOME_RELEASE' } : settlement;
     }
+    /** An accept waits for the earlier sends, and the caller keeps the lease meanwhile. */
     async settle(settlement) {
+        if (settlement?.outcome === 'OUTCOME_ACCEPT') {
+            await this.sends.all.reach(this.span.end);
+            const refusal = this.sends.refusal(this.span);
+            if (refusal)
+                settlement = this.#afterFailure(refusal);
+        }
         this.#isOver = true;
         await (settlement && this.#send(settlement))?.catch((error) => {
             // The abort of a transaction, or the end of a lease, releases the job too.
@@ -107,19 +122,20 @@ class Job {
             return { outcome: 'OUTCOME_REJECT', reason };
         if (error instanceof Retry)
             return { outcome: 'OUTCOME_RETRY', reason, delay: (0, api_1.fromMillis)(error.delayMs) };
-        if (stopped.aborted && error?.name === 'AbortError')
+        if (stopped?.aborted && error?.name === 'AbortError')
             return { outcome: 'OUTCOME_RELEASE' };
         this.report(error, this.delivery);
         return { outcome: 'OUTCOME_RETRY', reason };
     }
     #takeInput(outcome) {
-        if (this.#isOver)
+        if (this.span?.end !== Infinity)
             throw new TypeError('a transaction takes a job only while its handler runs: await the transaction there');
         if (this.#isStaged)
             throw new errors_1.HoldfastError('LEASE_LOST', 'end the handler: an earlier transaction has accepted or released the job');
         this.#outcome = outcome;
         return {
             isSpent: () => this.#isStaged,
+            confirm: () => this.sends.confirm(this.span),
             stage: (transaction, patience) => {
                 this.#isStaged = true;
                 return this.settlements.stage(this.#token, transaction, patience);

@@ -9,6 +9,8 @@ const SILENCE_MAX_MS = 5_000;
 class Membership {
     stream;
     paused;
+    sends;
+    onRefusal;
     /** The responses with records or a deletion that the loop has not finished. The window of the node limits them. */
     responses = [];
     /** It has arrived, but the program does not know it yet. */
@@ -17,20 +19,29 @@ class Membership {
     owned = [];
     processed = 0;
     failure;
+    /** A send has failed unseen, so the records from its input on are not acknowledged. */
+    refusal;
+    /** Counts of processed records, each with the sends that its acknowledgement waits for. */
+    held = [];
     id;
     /** Of the next record in the first response. */
     #index = 0;
     #begun = 0;
     #deletions = 0;
+    #reportedDeletions = 0;
+    #sentDeletions = 0;
+    #releasing;
     #assignments = 0;
     #heardAt = 0;
     #isRewindDue = false;
     #dueSeeks = [];
     /** Present while a rewind has no answer. */
     #sentSeeks;
-    constructor(stream, first, paused) {
+    constructor(stream, first, paused, sends, onRefusal) {
         this.stream = stream;
         this.paused = paused;
+        this.sends = sends;
+        this.onRefusal = onRefusal;
         this.id = first.memberId;
     }
     get isSilent() {
@@ -50,8 +61,40 @@ class Membership {
         if (!this.#sentSeeks && !this.failure && (records.length || deleted))
             this.responses.push(response);
     }
+    /** Resolves when all processed records are acknowledged, or refused. Only a member that leaves must wait for that. */
     acknowledge() {
-        this.stream.write({ processed: this.processed });
+        this.#release();
+        return this.held.length ? this.#releasing ??= this.#releaseAll() : Promise.resolve();
+    }
+    async #releaseAll() {
+        for (; this.held.length; this.#release())
+            await this.sends.all.reach(this.held[0].span.end);
+        this.#releasing = undefined;
+    }
+    #release() {
+        let count = 0;
+        while (count < this.held.length && this.sends.all.hasReached(this.held[count].span.end)) {
+            if ((this.refusal = this.sends.refusal(this.held[count].span)))
+                break;
+            count++;
+        }
+        const last = this.held[count - 1];
+        this.held.splice(0, this.refusal ? Infinity : count);
+        if (last)
+            this.stream.write({ processed: last.processed });
+        if (last && last.deletions > this.#sentDeletions)
+            this.stream.write({ processedDeletions: this.#sentDeletions = last.deletions });
+        if (this.refusal)
+            this.onRefusal();
+    }
+    #hold(span) {
+        if (this.refusal || this.failure)
+            return;
+        const [last, counts] = [this.held.at(-1), { processed: this.processed, deletions: this.#reportedDeletions }];
+        if (last?.span.end === span.end)
+            Object.assign(last, counts);
+        else
+            this.held.push({ ...counts, span });
     }
     /** Begins the next records of the first response. */
     take(countMax) {
@@ -63,9 +106,10 @@ class Membership {
         return taken;
     }
     /** Ends the records that are begun. Unless they have had their effect, they come again. */
-    finish(outcome) {
+    finish(outcome, span) {
         if (outcome === 'APPLIED') {
             this.processed = this.#begun;
+            this.#hold(span);
         }
         else if (outcome === 'NOT_APPLIED') {
             this.#begun = this.processed;
@@ -85,8 +129,11 @@ class Membership {
         if (!response.records.length)
             this.#dropFirst();
         this.#deletions++;
-        await report(deleted);
-        this.stream.write({ processedDeletions: this.#deletions });
+        const span = this.sends.begin();
+        await report(deleted).finally(() => this.sends.end(span));
+        this.#reportedDeletions = this.#deletions;
+        this.#hold(span);
+        void this.acknowledge();
     }
     #dropFirst() {
         this.responses.shift();
@@ -119,6 +166,7 @@ class Membership {
     end(failure) {
         this.failure ??= failure;
         this.responses = [];
+        this.held.length = 0;
         this.#sentSeeks?.forEach((seek) => seek.reject((0, errors_1.withOutcome)(failure, 'UNKNOWN')));
         this.#dueSeeks.forEach((seek) => seek.reject((0, errors_1.withOutcome)(failure, 'NOT_APPLIED')));
     }

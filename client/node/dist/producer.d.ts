@@ -21,7 +21,7 @@ export declare class Producer implements AsyncDisposable {
     sendAll(records: Iterable<ProducerRecord> | AsyncIterable<ProducerRecord>, options?: WaitOptions): Promise<void>;
     /** Waits until the buffer has room for one record. Call `send` right after it. */
     ready(options?: WaitOptions): Promise<void>;
-    /** Waits until each record that was sent before has its result. */
+    /** Waits until each record that was sent before has its result. Rejects if one has failed whose promise has no handler. */
     flush(options?: WaitOptions): Promise<void>;
     /** Refuses further records, and flushes. */
     close(options?: WaitOptions): Promise<void>;

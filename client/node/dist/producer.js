@@ -12,6 +12,8 @@ const encoder = (0, api_1.recordEncoder)('ProduceRequest');
 class Producer {
     cluster;
     topic;
+    /** @internal */
+    destination;
     #deliveryTimeoutMs;
     #buffer;
     #lastReady = Promise.resolve();
@@ -24,29 +26,32 @@ class Producer {
         (0, checks_1.checkNames)(options, ['deliveryTimeoutMs', 'bufferBytes']);
         this.#deliveryTimeoutMs = (0, checks_1.checkInteger)('deliveryTimeoutMs', options.deliveryTimeoutMs ?? 120_000, 1);
         const bufferBytes = (0, checks_1.checkInteger)('bufferBytes', options.bufferBytes ?? 32 << 20, 1);
-        this.#buffer = new buffer_1.SendBuffer(cluster, `topic ${topic}`, bufferBytes, (records, deadline) => this.#send(records, deadline));
+        this.destination = `topic ${topic}`;
+        this.#buffer = new buffer_1.SendBuffer(cluster, this.destination, bufferBytes, (records, deadline) => this.#send(records, deadline));
     }
     /** Resolves when the record is stored. If the buffer is full, it rejects with BUFFER_FULL: see `ready`. */
     send(record, options) {
-        const send = () => new Promise((resolve, reject) => this.#add(record, resolve, reject));
+        const send = () => this.cluster.sends.track(this, (resolve, reject) => this.#add(record, resolve, reject));
         // A function that is given to map or forEach also gets an index.
-        return options === undefined || typeof options === 'number' ? send() : (0, waiting_1.wait)('send', options, send);
+        return options === undefined || typeof options === 'number' ? send() : this.cluster.sends.follow(this, () => (0, waiting_1.wait)('send', options, send));
     }
     /** Sends the records as fast as the cluster takes them, and waits for their results. Stops at the first failure, and throws it. */
     sendAll(records, options = {}) {
         const failures = [];
-        return (0, waiting_1.wait)('sendAll', options, async () => {
+        let last;
+        const sendAll = () => (0, waiting_1.wait)('sendAll', options, async () => {
             try {
                 for await (const record of records) {
                     while (this.#buffer.isFull)
                         await this.#buffer.progress();
                     if (failures.length)
                         break;
-                    this.#add(record, () => undefined, (error) => failures.push(error));
+                    last = this.send(record).catch((error) => failures.push(error));
                 }
             }
             finally {
                 await this.#buffer.flush();
+                await last;
             }
             if (failures.length)
                 throw failures[0];
@@ -54,6 +59,8 @@ class Producer {
             failures.push(error); // stops the loop after a timeout
             throw error;
         });
+        // An acknowledgement cannot wait for the end of a stream, which may have none.
+        return Array.isArray(records) ? this.cluster.sends.follow(this, sendAll) : sendAll();
     }
     /** Waits until the buffer has room for one record. Call `send` right after it. */
     ready(options) {
@@ -65,9 +72,9 @@ class Producer {
                 await this.#buffer.progress();
         });
     }
-    /** Waits until each record that was sent before has its result. */
+    /** Waits until each record that was sent before has its result. Rejects if one has failed whose promise has no handler. */
     flush(options = {}) {
-        return (0, waiting_1.wait)('flush', options, () => this.#buffer.flush());
+        return (0, waiting_1.wait)('flush', options, () => this.#buffer.flush()).then(() => this.cluster.sends.report(this));
     }
     /** Refuses further records, and flushes. */
     close(options = {}) {

@@ -37,10 +37,13 @@ export declare class Message {
 export declare class Publisher {
     #private;
     private readonly cluster;
+    readonly destination = "subjects";
     constructor(cluster: Cluster);
     publish(subject: string, value: Bytes, options?: PublishOptions): Promise<PublishResult>;
+    get sendCount(): number;
+    /** Waits for the earlier sends. @param firstSend the first that can be a result of the request */
     reply(request: {
         replyTo?: string;
-    }, value: Bytes, options: PublishOptions): Promise<PublishResult>;
+    }, value: Bytes, options: PublishOptions, firstSend?: number): Promise<PublishResult>;
     request(subject: string, value: Bytes, options: PublishOptions): Promise<Message>;
 }

@@ -25,6 +25,7 @@ class Message {
     /** Absent for a live message. */
     stored;
     #publisher;
+    #firstSend;
     #eventTime;
     constructor(publisher, record, stored, isLastValue = false) {
         this.isLastValue = isLastValue;
@@ -35,38 +36,53 @@ class Message {
         this.replyTo = record.replyTo;
         this.stored = storedAt(stored);
         this.#publisher = publisher;
+        this.#firstSend = publisher.sendCount;
         this.#eventTime = record.eventTime;
     }
     get eventTime() {
         return new Date((0, api_1.toMillis)(this.#eventTime));
     }
     reply(value, options = {}) {
-        return this.#publisher.reply(this, value, options);
+        return this.#publisher.reply(this, value, options, this.#firstSend);
     }
 }
 exports.Message = Message;
 /** Publishes the messages of one client in order. It repeats only what has surely had no effect. */
 class Publisher {
     cluster;
+    destination = 'subjects';
     #buffer;
     constructor(cluster) {
         this.cluster = cluster;
-        this.#buffer = new buffer_1.SendBuffer(cluster, 'subjects', buffer_1.BUFFER_BYTES, (records, deadline) => this.#send(records, deadline));
+        this.#buffer = new buffer_1.SendBuffer(cluster, this.destination, buffer_1.BUFFER_BYTES, (records, deadline) => this.#send(records, deadline));
     }
     publish(subject, value, options) {
-        const add = (timeoutMs = this.cluster.timeoutMs) => new Promise((resolve, reject) => {
+        const add = (timeoutMs = this.cluster.timeoutMs) => this.cluster.sends.track(this, (resolve, reject) => {
             if (this.#buffer.isFull)
                 throw new errors_1.HoldfastError('BUFFER_FULL', 'await earlier calls of publish: 32 MiB of messages have no result yet');
             this.#buffer.add((0, records_1.encodeWith)(encoder, this.#toApi(subject, value, options)), timeoutMs, resolve, reject);
         });
         if (options?.timeoutMs === undefined && !options?.signal)
             return add();
-        return (0, waiting_1.wait)('publish', { timeoutMs: options.timeoutMs, signal: options.signal }, add, cluster_1.GRACE_MS);
+        return this.cluster.sends.follow(this, () => (0, waiting_1.wait)('publish', { timeoutMs: options.timeoutMs, signal: options.signal }, add, cluster_1.GRACE_MS));
     }
-    async reply(request, value, options) {
-        if (!request?.replyTo)
-            throw new TypeError('reply only to a message that has replyTo: this one is no request');
-        return this.publish(request.replyTo, value, options);
+    get sendCount() {
+        return this.cluster.sends.count;
+    }
+    /** Waits for the earlier sends. @param firstSend the first that can be a result of the request */
+    reply(request, value, options, firstSend = this.sendCount) {
+        const { sends } = this.cluster;
+        const [span, end] = [sends.spanSince(firstSend), sends.count];
+        return sends.follow(this, async () => {
+            if (!request?.replyTo)
+                throw new TypeError('reply only to a message that has replyTo: this one is no request');
+            if (sends.records.hasReached(end) && !sends.refusal(span, end))
+                return this.publish(request.replyTo, value, options);
+            // The caller may change its buffer after this call.
+            const copy = value instanceof Uint8Array ? Buffer.from(value) : value;
+            await this.cluster.within('reply', { timeoutMs: options.timeoutMs, signal: options.signal }, () => sends.confirm(span, sends.records));
+            return this.publish(request.replyTo, copy, options);
+        }, true);
     }
     async request(subject, value, options) {
         // The caller may change its buffers after this call.

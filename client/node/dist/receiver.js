@@ -22,7 +22,7 @@ class Receiver {
     close(options = {}) {
         this.#isClosed = true;
         this.stop();
-        const finished = Promise.resolve(this.finish()).then(() => this.end());
+        const finished = Promise.resolve(this.finish()).finally(() => this.end());
         return (0, waiting_1.wait)('close', options, () => finished);
     }
     [Symbol.asyncDispose]() {

@@ -24,7 +24,10 @@ class Settlements {
         const deadline = (0, clock_1.now)() + this.cluster.timeoutMs;
         for (let mayBeApplied = false;;) {
             const index = this.#waiting.push(settlement) - 1;
-            const { error } = (await (this.#response ??= this.#send(leaseMs))).results[index];
+            const { results } = await (this.#response ??= this.#send(leaseMs)).catch((failure) => {
+                throw mayBeApplied && failure instanceof errors_1.HoldfastError ? (0, errors_1.withOutcome)(failure, 'UNKNOWN') : failure;
+            });
+            const { error } = results[index];
             if (!error)
                 return;
             const failure = (0, errors_1.fromItem)(error);

@@ -54,6 +54,9 @@ class TransactionalId {
         return committing.finally(() => this.cluster.buffers.delete(work));
     }
     async #run(requests, input) {
+        const refusal = await input?.confirm().catch((error) => error);
+        if (refusal)
+            return refusal;
         const start = (0, clock_1.now)();
         const deadline = start + this.timeoutMs;
         for (;;) {

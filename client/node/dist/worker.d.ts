@@ -29,4 +29,6 @@ export declare class Worker extends Receiver {
     /** Accepts a record when the handler returns, and retries it when the handler throws. Ends after `stop`, when all records are settled. */
     run(handler: Handler): Promise<void>;
     protected finish(): Promise<void>;
+    /** After a close in a handler, the client must still wait for the job of that handler. */
+    protected end(): void;
 }

@@ -34,8 +34,11 @@ class Worker extends receiver_1.Receiver {
     #changed = new waiting_1.Condition();
     #waiting = [];
     #running = new Set();
+    #settling = new Set();
     #loops = 0;
-    #settling = 0;
+    #isPolling = false;
+    /** The running jobs whose handler has called close. */
+    #closers = new WeakSet();
     #tickedAt = 0;
     #isRunning = false;
     constructor(cluster, topic, group, options) {
@@ -67,7 +70,7 @@ class Worker extends receiver_1.Receiver {
         if (arguments.length > 1)
             throw new TypeError('give options such as concurrency to client.worker(), not to run()');
         this.begin();
-        this.#isRunning = true;
+        this.#isRunning = this.#isPolling = true;
         // A handler that hangs must not keep the process alive after the client is closed.
         const ticker = setInterval(() => (this.cluster.isClosed ? ticker.unref() : this.#tick()), TICK_MS);
         const stopWatchingExit = (0, exit_1.onExit)(() => this.#warnOfExit());
@@ -86,7 +89,9 @@ class Worker extends receiver_1.Receiver {
         finally {
             this.stop();
             this.#releaseWaiting();
-            while (this.#loops || this.#settling)
+            this.#isPolling = false;
+            this.#changed.notify();
+            while (this.#loops || this.#settling.size)
                 await this.#changed.wait();
             clearInterval(ticker);
             stopWatchingExit();
@@ -96,14 +101,25 @@ class Worker extends receiver_1.Receiver {
         }
     }
     async finish() {
-        const warning = () => `close() still waits for ${this.#running.size} handlers of group ${this.group}; a handler must call stop() instead`;
+        const warning = () => `close() still waits for ${this.#running.size} handlers of group ${this.group}, and for their sends`;
         const timer = setTimeout(() => this.cluster.warn(warning()), CLOSE_USUAL_MAX_MS).unref();
-        while (this.#isRunning)
+        const caller = this.#running.values().find(({ span }) => this.cluster.sends.isHandling(span));
+        if (caller)
+            this.#closers.add(caller);
+        this.#changed.notify();
+        // A handler cannot wait for itself, or for another one that waits for it.
+        const hasOtherWork = () => this.#isPolling || this.#settling.size || this.#running.values().some((job) => !this.#closers.has(job));
+        while (caller ? hasOtherWork() : this.#isRunning)
             await this.#changed.wait();
         clearTimeout(timer);
     }
+    /** After a close in a handler, the client must still wait for the job of that handler. */
+    end() {
+        if (!this.#isRunning)
+            super.end();
+    }
     get #isPollDue() {
-        if (this.#settling > JOBS_MAX)
+        if (this.#settling.size > JOBS_MAX)
             return false;
         if (!this.#waiting.length && this.#loops < this.#concurrency)
             return true;
@@ -128,7 +144,7 @@ class Worker extends receiver_1.Receiver {
             this.#window.reset();
         const ageMs = (0, clock_1.blockedMs)() - blockedBefore;
         for (const delivery of deliveries)
-            this.#waiting.push(new job_1.Job(this.#settlements, delivery, ageMs, this.#report));
+            this.#waiting.push(new job_1.Job(this.#settlements, this.cluster.sends, delivery, ageMs, this.#report));
         while (this.#waiting.length && this.#loops < this.#concurrency && !this.stopped.aborted)
             void this.#work(handler);
     }
@@ -160,7 +176,7 @@ class Worker extends receiver_1.Receiver {
         this.#tickedAt = performance.now();
         if (!this.options.prefetch && this.#tickedAt - this.#waiting[0]?.arrivedAt > WAITING_MAX_MS)
             this.#releaseWaiting();
-        for (const job of [...this.#running, ...this.#waiting])
+        for (const job of [...this.#running, ...this.#waiting, ...this.#settling])
             job.keepLease(this.#leaseMs);
     }
     #releaseWaiting() {
@@ -169,14 +185,14 @@ class Worker extends receiver_1.Receiver {
             this.#settle(job, { outcome: 'OUTCOME_RELEASE' });
     }
     #settle(job, settlement) {
-        this.#settling++;
+        this.#settling.add(job);
         void job.settle(settlement).then(() => {
-            this.#settling--;
+            this.#settling.delete(job);
             this.#changed.notify();
         });
     }
     #warnOfExit() {
-        const count = this.#waiting.length + this.#running.size + this.#settling;
+        const count = this.#waiting.length + this.#running.size + this.#settling.size;
         if (count)
             this.cluster.warnAtOnce(`await client.close() before the process exits: ${count} jobs of group ${this.group} can come again`);
     }

@@ -7,6 +7,7 @@ import { Connection } from './connection';
 import { closed, fromStatus, HoldfastError, messageOf, unavailable, withOutcome } from './errors';
 import type { RackPreference } from './generated/holdfast/v1/RackPreference';
 import type { Hooks } from './records';
+import { Sends } from './sends';
 import { type ClientOptions, findSettings, type Settings } from './settings';
 import { SILENCE_MAX_MS, Stream } from './stream';
 import { wait, WAIT_KINDS, type WaitOptions } from './waiting';
@@ -57,6 +58,7 @@ export class Cluster {
   /** What the client must close: the running receivers, and then the buffers with records and the transactions. */
   readonly receivers = new Set<{ close(): Promise<void> }>();
   readonly buffers = new Set<{ flush(): Promise<unknown> }>();
+  readonly sends = new Sends(this);
   readonly timeoutMs: number;
   readonly hooks: Hooks;
   isClosed = false;

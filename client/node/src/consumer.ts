@@ -5,13 +5,14 @@ import type { RackPreference } from './generated/holdfast/v1/RackPreference';
 import { ConsumerGroupService, fromMillis, RecordService } from './api';
 import { check, checkInteger, checkMillis, checkOptions } from './checks';
 import type { Cluster } from './cluster';
-import { checkItems, closed, fromItem, type HoldfastError, type WriteOutcome } from './errors';
+import { checkItems, closed, fromItem, HoldfastError, type WriteOutcome } from './errors';
 import { type Input, INPUTS } from './inputs';
 import { raceable } from './iterator';
 import { Membership } from './membership';
 import { PausedPartitions, type TopicPartition, without } from './partitions';
 import { Receiver } from './receiver';
 import { RECEIVE_KINDS, type ReceivedRecord, type ReceiveOptions, reportDeleted, type Start, startAt } from './records';
+import type { Span } from './sends';
 import { Condition, onAbort, type WaitOptions } from './waiting';
 
 export interface ConsumerOptions extends ReceiveOptions {
@@ -48,6 +49,7 @@ interface Unit {
   response: ConsumeResponse;
   last: ReceivedRecord;
   begunAt: number;
+  span: Span;
   /** Of the transactions that have taken them, if any. */
   outcome?: Promise<WriteOutcome>;
 }
@@ -142,7 +144,7 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
     this.register();
     try {
       for await (const [response, stream] of this.cluster.stream(RecordService.Consume, first, { signal: this.stopped, onFailure: this.#lose })) {
-        if (response.memberId) this.#member = new Membership(stream, response, this.#paused);
+        if (response.memberId) this.#member = new Membership(stream, response, this.#paused, this.cluster.sends, this.#changed.notify);
         if (!this.#member) continue;
         this.#open.previousMemberId = this.#member.id;
         this.#member.receive(response);
@@ -168,12 +170,14 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
   };
 
   async *#consume<Item>(sizeMax: number, pick: (records: ReceivedRecord[]) => Item): AsyncGenerator<Item, void> {
+    const { sends } = this.cluster;
     this.begin();
     void this.#read();
     try {
       while (!this.stopped.aborted) {
         const member = this.#member;
         const response = member?.responses[0];
+        if (member?.refusal) break; // the close throws it
         if (member?.failure) await this.#forget(member);
         else if (this.#failure) throw this.#failure;
         else if (member?.assignment) await this.#reassign(member);
@@ -181,14 +185,16 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
         else if (response.deleted) await member.takeDeletion((deleted) => reportDeleted(deleted, this.options));
         else {
           const records = member.take(sizeMax);
-          const unit: Unit = this.#unit = { member, response, last: records[records.length - 1], begunAt: performance.now() };
+          const unit: Unit = this.#unit = { member, response, last: records[records.length - 1], begunAt: performance.now(), span: sends.begin() };
           yield pick(records);
+          sends.end(unit.span);
           [this.#unit, this.#lastUnitMs] = [undefined, member.failure ? 0 : performance.now() - unit.begunAt];
-          member.finish(unit.outcome ? await unit.outcome : 'APPLIED');
+          member.finish(unit.outcome ? await unit.outcome : 'APPLIED', unit.span);
           if (member.responses[0] !== response || performance.now() - this.#acknowledgedAt > ACKNOWLEDGE_INTERVAL_MS) await this.#acknowledge();
         }
       }
     } finally {
+      if (this.#unit) sends.end(this.#unit.span);
       await this.close();
     }
   }
@@ -200,8 +206,14 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
     unit.outcome = unit.outcome?.then((earlier) => (earlier === 'NOT_APPLIED' ? outcome : earlier)) ?? outcome;
     const { member, response: { topic, ownershipEpoch }, last: { partition, offset } } = unit;
     const offsets = [{ ownership: { partition: { topic, partition }, ownershipEpoch }, offset: offset + 1 }];
+    // The commit also covers the earlier records.
+    const spans = [...member.held.map(({ span }) => span), unit.span];
     return {
       isSpent: () => false,
+      confirm: async () => {
+        for (const span of spans) await this.cluster.sends.confirm(span);
+        if (member.refusal) throw new HoldfastError('OWNERSHIP_LOST', `the consumer ends: ${member.refusal.message}`);
+      },
       stage: async (transaction, patience) => {
         const request = () => ({ group: this.group, memberId: member.id, offsets, transaction });
         checkItems(await this.cluster.call(ConsumerGroupService.CommitOffsets, request, patience));
@@ -230,7 +242,7 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
   }
 
   async #acknowledge(): Promise<void> {
-    this.#member?.acknowledge();
+    void this.#member?.acknowledge();
     this.#acknowledgedAt = performance.now();
     // A loop that never waits for I/O would keep the message from being sent.
     await nextTurn();
@@ -248,10 +260,12 @@ export class Consumer extends Receiver implements AsyncIterable<ReceivedRecord> 
       const owned = member.owned.splice(0);
       if (owned.length) await this.options[member.stream.failure ? 'onLost' : 'onRevoked']?.(owned);
     } finally {
+      await member.acknowledge();
       await member.stream.finish();
       const { failure } = member.stream;
       if (member.processed && failure && !member.failure) this.cluster.warn(`group ${this.group} may deliver processed records again`, failure);
       member.end(closed('consumer'));
     }
+    if (member.refusal) throw member.refusal;
   }
 }

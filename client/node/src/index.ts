@@ -6,7 +6,7 @@ import { Consumer, type ConsumerOptions } from './consumer';
 import { checkItems } from './errors';
 import { type Check, Checker, prepare, type PreparedRecord } from './prepared';
 import { Producer, type ProducerOptions } from './producer';
-import { type Message, Publisher, type PublishOptions, type PublishResult } from './publisher';
+import { Message, Publisher, type PublishOptions, type PublishResult } from './publisher';
 import { Reader, type ReaderOptions } from './reader';
 import { type Bytes, type ProducerRecord, type Received, runHandler } from './records';
 import { REGISTRIES, Registry } from './registry';
@@ -87,9 +87,9 @@ export class Client implements AsyncDisposable {
     return this.#publisher.request(subject, value, options);
   }
 
-  /** Answers a request that has arrived as a message, a record or a job. */
+  /** Answers a request that has arrived as a message, a record or a job, when the earlier sends are stored. */
   reply(request: { replyTo?: string }, value: Bytes, options: PublishOptions = {}): Promise<PublishResult> {
-    return this.#publisher.reply(request, value, options);
+    return request instanceof Message ? request.reply(value, options) : this.#publisher.reply(request, value, options);
   }
 
   /** Opens a transactional id, and fences the instance that had it. */
@@ -120,17 +120,21 @@ export class Client implements AsyncDisposable {
     return runHandler(this.#cluster.hooks, received, handler);
   }
 
-  /** Closes all that receives records. Then it flushes what their handlers may have sent. After a timeout, unfinished calls fail with CLOSED. */
+  /**
+   * Closes all that receives records. Then it flushes what their handlers may have sent, and rejects if a send has failed whose promise
+   * has no handler. After a timeout, unfinished calls fail with CLOSED.
+   */
   async close(options: WaitOptions = {}): Promise<void> {
-    const { receivers, buffers } = this.#cluster;
+    const { receivers, buffers, sends } = this.#cluster;
     let isWaiting = false;
     await wait('close', options, async () => {
       isWaiting = true;
       const closings = await Promise.allSettled([...receivers].map((receiver) => receiver.close()));
-      await Promise.allSettled([...buffers].map((buffer) => buffer.flush()));
+      await Promise.allSettled([sends.all.reach(sends.count), ...[...buffers].map((buffer) => buffer.flush())]);
       isWaiting = false;
       this.#cluster.close(false);
       for (const closing of closings) if (closing.status === 'rejected') throw closing.reason;
+      sends.report();
     }).finally(() => isWaiting && this.#cluster.close(true));
   }
 

@@ -6,6 +6,8 @@ import type { WriteOutcome } from './errors';
 export interface Input {
   /** Whether an abort has given the input to others, so that it cannot be staged again. */
   isSpent(): boolean;
+  /** Waits for the sends outside the transaction. Throws if one has failed unseen. */
+  confirm(): Promise<void>;
   /** Makes the input a part of the transaction. */
   stage(transaction: TransactionRef, patience: Patience): Promise<void>;
 }

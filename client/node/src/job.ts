@@ -5,6 +5,7 @@ import { checkInteger } from './checks';
 import { HoldfastError, isTemporary, messageOf, type WriteOutcome } from './errors';
 import { type Input, INPUTS } from './inputs';
 import { fromApi, type ReceivedRecord, text } from './records';
+import type { Sends, Span } from './sends';
 import type { Settlements } from './settlements';
 
 export interface Delivery extends ReceivedRecord, Pick<ApiDelivery, 'deliveryCount' | 'failureCount'> {
@@ -40,11 +41,14 @@ export class Job {
   /** Of the last transaction that has taken the job. */
   #outcome?: Promise<WriteOutcome>;
   #isStaged = false;
+  /** Present once the handler has begun. */
+  span?: Span;
   #isOver = false;
 
   /** @param ageMs how long ago the lease may have begun */
   constructor(
     private readonly settlements: Settlements,
+    private readonly sends: Sends,
     { record, lease, leaseToken, deliveryCount, failureCount }: ApiDelivery,
     ageMs: number,
     private readonly report: (error: unknown, delivery: Delivery) => void,
@@ -69,6 +73,7 @@ export class Job {
 
   /** Call it often. */
   keepLease(extensionMs?: number): void {
+    if (this.#isOver) return;
     const sentAt = performance.now();
     this.checkLease();
     if (this.#isStaged || sentAt < this.#extendAt) return;
@@ -84,11 +89,13 @@ export class Job {
   /** Runs the handler, and returns how to settle. A transaction may have done that already. */
   async run(handle: () => unknown, stopped: AbortSignal): Promise<Settlement | undefined> {
     let settlement: Settlement = { outcome: 'OUTCOME_ACCEPT', evenIfExpired: true };
+    const span = this.span = this.sends.begin();
     try {
-      await handle();
+      await this.sends.handle(span, handle);
     } catch (error) {
       settlement = this.#afterFailure(error, stopped);
     }
+    this.sends.end(span);
     const outcome = this.#outcome && await this.#outcome;
     this.checkLease();
     if (!outcome) return settlement;
@@ -96,7 +103,13 @@ export class Job {
     return this.#isStaged || settlement.outcome === 'OUTCOME_ACCEPT' ? { outcome: 'OUTCOME_RELEASE' } : settlement;
   }
 
+  /** An accept waits for the earlier sends, and the caller keeps the lease meanwhile. */
   async settle(settlement?: Settlement): Promise<void> {
+    if (settlement?.outcome === 'OUTCOME_ACCEPT') {
+      await this.sends.all.reach(this.span!.end);
+      const refusal = this.sends.refusal(this.span!);
+      if (refusal) settlement = this.#afterFailure(refusal);
+    }
     this.#isOver = true;
     await (settlement && this.#send(settlement))?.catch((error) => {
       // The abort of a transaction, or the end of a lease, releases the job too.
@@ -104,21 +117,22 @@ export class Job {
     });
   }
 
-  #afterFailure(error: unknown, stopped: AbortSignal): Settlement {
+  #afterFailure(error: unknown, stopped?: AbortSignal): Settlement {
     const reason = text('reason', messageOf(error).slice(0, REASON_LENGTH_MAX));
     if (error instanceof Reject) return { outcome: 'OUTCOME_REJECT', reason };
     if (error instanceof Retry) return { outcome: 'OUTCOME_RETRY', reason, delay: fromMillis(error.delayMs) };
-    if (stopped.aborted && (error as Error | undefined)?.name === 'AbortError') return { outcome: 'OUTCOME_RELEASE' };
+    if (stopped?.aborted && (error as Error | undefined)?.name === 'AbortError') return { outcome: 'OUTCOME_RELEASE' };
     this.report(error, this.delivery);
     return { outcome: 'OUTCOME_RETRY', reason };
   }
 
   #takeInput(outcome: Promise<WriteOutcome>): Input {
-    if (this.#isOver) throw new TypeError('a transaction takes a job only while its handler runs: await the transaction there');
+    if (this.span?.end !== Infinity) throw new TypeError('a transaction takes a job only while its handler runs: await the transaction there');
     if (this.#isStaged) throw new HoldfastError('LEASE_LOST', 'end the handler: an earlier transaction has accepted or released the job');
     this.#outcome = outcome;
     return {
       isSpent: () => this.#isStaged,
+      confirm: () => this.sends.confirm(this.span!),
       stage: (transaction, patience) => {
         this.#isStaged = true;
         return this.settlements.stage(this.#token, transaction, patience);

@@ -4,6 +4,7 @@ import type { SeekTarget } from './generated/holdfast/v1/SeekTarget';
 import { fromItem, type HoldfastError, unavailable, withOutcome, type WriteOutcome } from './errors';
 import type { PausedPartitions, TopicPartition } from './partitions';
 import { type DeletedRecords, fromApi, type ReceivedRecord } from './records';
+import type { Sends, Span } from './sends';
 import type { Stream } from './stream';
 
 /** After a longer silence, the node may be gone, and another member may have the partitions. */
@@ -25,11 +26,18 @@ export class Membership {
   owned: TopicPartition[] = [];
   processed = 0;
   failure?: HoldfastError;
+  /** A send has failed unseen, so the records from its input on are not acknowledged. */
+  refusal?: Error;
+  /** Counts of processed records, each with the sends that its acknowledgement waits for. */
+  readonly held: { processed: number; deletions: number; span: Span }[] = [];
   readonly id: string;
   /** Of the next record in the first response. */
   #index = 0;
   #begun = 0;
   #deletions = 0;
+  #reportedDeletions = 0;
+  #sentDeletions = 0;
+  #releasing?: Promise<void>;
   #assignments = 0;
   #heardAt = 0;
   #isRewindDue = false;
@@ -37,7 +45,13 @@ export class Membership {
   /** Present while a rewind has no answer. */
   #sentSeeks?: Seek[];
 
-  constructor(readonly stream: Stream<ConsumeRequest, ConsumeResponse>, first: ConsumeResponse, private readonly paused: PausedPartitions) {
+  constructor(
+    readonly stream: Stream<ConsumeRequest, ConsumeResponse>,
+    first: ConsumeResponse,
+    private readonly paused: PausedPartitions,
+    private readonly sends: Sends,
+    private readonly onRefusal: () => void,
+  ) {
     this.id = first.memberId;
   }
 
@@ -57,8 +71,35 @@ export class Membership {
     if (!this.#sentSeeks && !this.failure && (records.length || deleted)) this.responses.push(response);
   }
 
-  acknowledge(): void {
-    this.stream.write({ processed: this.processed });
+  /** Resolves when all processed records are acknowledged, or refused. Only a member that leaves must wait for that. */
+  acknowledge(): Promise<void> {
+    this.#release();
+    return this.held.length ? this.#releasing ??= this.#releaseAll() : Promise.resolve();
+  }
+
+  async #releaseAll(): Promise<void> {
+    for (; this.held.length; this.#release()) await this.sends.all.reach(this.held[0].span.end);
+    this.#releasing = undefined;
+  }
+
+  #release(): void {
+    let count = 0;
+    while (count < this.held.length && this.sends.all.hasReached(this.held[count].span.end)) {
+      if ((this.refusal = this.sends.refusal(this.held[count].span))) break;
+      count++;
+    }
+    const last = this.held[count - 1];
+    this.held.splice(0, this.refusal ? Infinity : count);
+    if (last) this.stream.write({ processed: last.processed });
+    if (last && last.deletions > this.#sentDeletions) this.stream.write({ processedDeletions: this.#sentDeletions = last.deletions });
+    if (this.refusal) this.onRefusal();
+  }
+
+  #hold(span: Span): void {
+    if (this.refusal || this.failure) return;
+    const [last, counts] = [this.held.at(-1), { processed: this.processed, deletions: this.#reportedDeletions }];
+    if (last?.span.end === span.end) Object.assign(last, counts);
+    else this.held.push({ ...counts, span });
   }
 
   /** Begins the next records of the first response. */
@@ -71,9 +112,10 @@ export class Membership {
   }
 
   /** Ends the records that are begun. Unless they have had their effect, they come again. */
-  finish(outcome: WriteOutcome): void {
+  finish(outcome: WriteOutcome, span: Span): void {
     if (outcome === 'APPLIED') {
       this.processed = this.#begun;
+      this.#hold(span);
     } else if (outcome === 'NOT_APPLIED') {
       this.#begun = this.processed;
       this.rewind();
@@ -91,8 +133,11 @@ export class Membership {
     response.deleted = null;
     if (!response.records.length) this.#dropFirst();
     this.#deletions++;
-    await report(deleted);
-    this.stream.write({ processedDeletions: this.#deletions });
+    const span = this.sends.begin();
+    await report(deleted).finally(() => this.sends.end(span));
+    this.#reportedDeletions = this.#deletions;
+    this.#hold(span);
+    void this.acknowledge();
   }
 
   #dropFirst(): void {
@@ -128,6 +173,7 @@ export class Membership {
   end(failure: HoldfastError): void {
     this.failure ??= failure;
     this.responses = [];
+    this.held.length = 0;
     this.#sentSeeks?.forEach((seek) => seek.reject(withOutcome(failure, 'UNKNOWN')));
     this.#dueSeeks.forEach((seek) => seek.reject(withOutcome(failure, 'NOT_APPLIED')));
   }

@@ -20,6 +20,8 @@ const encoder = recordEncoder('ProduceRequest');
 
 /** Stores each record once, and the records of a key in order. */
 export class Producer implements AsyncDisposable {
+  /** @internal */
+  readonly destination: string;
   readonly #deliveryTimeoutMs: number;
   readonly #buffer: SendBuffer<SendResult>;
   #lastReady = Promise.resolve();
@@ -31,34 +33,39 @@ export class Producer implements AsyncDisposable {
     checkNames(options, ['deliveryTimeoutMs', 'bufferBytes']);
     this.#deliveryTimeoutMs = checkInteger('deliveryTimeoutMs', options.deliveryTimeoutMs ?? 120_000, 1);
     const bufferBytes = checkInteger('bufferBytes', options.bufferBytes ?? 32 << 20, 1);
-    this.#buffer = new SendBuffer(cluster, `topic ${topic}`, bufferBytes, (records, deadline) => this.#send(records, deadline));
+    this.destination = `topic ${topic}`;
+    this.#buffer = new SendBuffer(cluster, this.destination, bufferBytes, (records, deadline) => this.#send(records, deadline));
   }
 
   /** Resolves when the record is stored. If the buffer is full, it rejects with BUFFER_FULL: see `ready`. */
   send(record: ProducerRecord, options?: WaitOptions): Promise<SendResult> {
-    const send = () => new Promise<SendResult>((resolve, reject) => this.#add(record, resolve, reject));
+    const send = () => this.cluster.sends.track<SendResult>(this, (resolve, reject) => this.#add(record, resolve, reject));
     // A function that is given to map or forEach also gets an index.
-    return options === undefined || typeof options === 'number' ? send() : wait('send', options, send);
+    return options === undefined || typeof options === 'number' ? send() : this.cluster.sends.follow(this, () => wait('send', options, send));
   }
 
   /** Sends the records as fast as the cluster takes them, and waits for their results. Stops at the first failure, and throws it. */
   sendAll(records: Iterable<ProducerRecord> | AsyncIterable<ProducerRecord>, options: WaitOptions = {}): Promise<void> {
     const failures: unknown[] = [];
-    return wait('sendAll', options, async () => {
+    let last: Promise<unknown>;
+    const sendAll = () => wait('sendAll', options, async () => {
       try {
         for await (const record of records) {
           while (this.#buffer.isFull) await this.#buffer.progress();
           if (failures.length) break;
-          this.#add(record, () => undefined, (error) => failures.push(error));
+          last = this.send(record).catch((error) => failures.push(error));
         }
       } finally {
         await this.#buffer.flush();
+        await last;
       }
       if (failures.length) throw failures[0];
     }).catch((error) => {
       failures.push(error); // stops the loop after a timeout
       throw error;
     });
+    // An acknowledgement cannot wait for the end of a stream, which may have none.
+    return Array.isArray(records) ? this.cluster.sends.follow(this, sendAll) : sendAll();
   }
 
   /** Waits until the buffer has room for one record. Call `send` right after it. */
@@ -70,9 +77,9 @@ export class Producer implements AsyncDisposable {
     });
   }
 
-  /** Waits until each record that was sent before has its result. */
+  /** Waits until each record that was sent before has its result. Rejects if one has failed whose promise has no handler. */
   flush(options: WaitOptions = {}): Promise<void> {
-    return wait('flush', options, () => this.#buffer.flush());
+    return wait('flush', options, () => this.#buffer.flush()).then(() => this.cluster.sends.report(this));
   }
 
   /** Refuses further records, and flushes. */

@@ -42,6 +42,7 @@ export class Message {
   /** Absent for a live message. */
   readonly stored?: StoredAt;
   readonly #publisher: Publisher;
+  readonly #firstSend: number;
   readonly #eventTime: Record__Output['eventTime'];
 
   constructor(publisher: Publisher, record: Record__Output, stored?: StoredAt__Output | null, readonly isLastValue = false) {
@@ -52,6 +53,7 @@ export class Message {
     this.replyTo = record.replyTo;
     this.stored = storedAt(stored);
     this.#publisher = publisher;
+    this.#firstSend = publisher.sendCount;
     this.#eventTime = record.eventTime;
   }
 
@@ -60,30 +62,44 @@ export class Message {
   }
 
   reply(value: Bytes, options: PublishOptions = {}): Promise<PublishResult> {
-    return this.#publisher.reply(this, value, options);
+    return this.#publisher.reply(this, value, options, this.#firstSend);
   }
 }
 
 /** Publishes the messages of one client in order. It repeats only what has surely had no effect. */
 export class Publisher {
+  readonly destination = 'subjects';
   readonly #buffer: SendBuffer<PublishResult>;
 
   constructor(private readonly cluster: Cluster) {
-    this.#buffer = new SendBuffer(cluster, 'subjects', BUFFER_BYTES, (records, deadline) => this.#send(records, deadline));
+    this.#buffer = new SendBuffer(cluster, this.destination, BUFFER_BYTES, (records, deadline) => this.#send(records, deadline));
   }
 
   publish(subject: string, value: Bytes, options?: PublishOptions): Promise<PublishResult> {
-    const add = (timeoutMs = this.cluster.timeoutMs) => new Promise<PublishResult>((resolve, reject) => {
+    const add = (timeoutMs = this.cluster.timeoutMs) => this.cluster.sends.track<PublishResult>(this, (resolve, reject) => {
       if (this.#buffer.isFull) throw new HoldfastError('BUFFER_FULL', 'await earlier calls of publish: 32 MiB of messages have no result yet');
       this.#buffer.add(encodeWith(encoder, this.#toApi(subject, value, options)), timeoutMs, resolve, reject);
     });
     if (options?.timeoutMs === undefined && !options?.signal) return add();
-    return wait('publish', { timeoutMs: options.timeoutMs, signal: options.signal }, add, GRACE_MS);
+    return this.cluster.sends.follow(this, () => wait('publish', { timeoutMs: options.timeoutMs, signal: options.signal }, add, GRACE_MS));
   }
 
-  async reply(request: { replyTo?: string }, value: Bytes, options: PublishOptions): Promise<PublishResult> {
-    if (!request?.replyTo) throw new TypeError('reply only to a message that has replyTo: this one is no request');
-    return this.publish(request.replyTo, value, options);
+  get sendCount(): number {
+    return this.cluster.sends.count;
+  }
+
+  /** Waits for the earlier sends. @param firstSend the first that can be a result of the request */
+  reply(request: { replyTo?: string }, value: Bytes, options: PublishOptions, firstSend = this.sendCount): Promise<PublishResult> {
+    const { sends } = this.cluster;
+    const [span, end] = [sends.spanSince(firstSend), sends.count];
+    return sends.follow(this, async () => {
+      if (!request?.replyTo) throw new TypeError('reply only to a message that has replyTo: this one is no request');
+      if (sends.records.hasReached(end) && !sends.refusal(span, end)) return this.publish(request.replyTo, value, options);
+      // The caller may change its buffer after this call.
+      const copy = value instanceof Uint8Array ? Buffer.from(value) : value;
+      await this.cluster.within('reply', { timeoutMs: options.timeoutMs, signal: options.signal }, () => sends.confirm(span, sends.records));
+      return this.publish(request.replyTo, copy, options);
+    }, true);
   }
 
   async request(subject: string, value: Bytes, options: PublishOptions): Promise<Message> {

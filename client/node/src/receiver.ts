@@ -19,7 +19,7 @@ export abstract class Receiver implements AsyncDisposable {
   close(options: WaitOptions = {}): Promise<void> {
     this.#isClosed = true;
     this.stop();
-    const finished = Promise.resolve(this.finish()).then(() => this.end());
+    const finished = Promise.resolve(this.finish()).finally(() => this.end());
     return wait('close', options, () => finished);
   }
 

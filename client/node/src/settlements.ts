@@ -5,7 +5,7 @@ import type { TransactionRef } from './generated/holdfast/v1/TransactionRef';
 import { QueueService } from './api';
 import { now } from './clock';
 import { type Cluster, type Patience, RETRY_DELAY_MS } from './cluster';
-import { checkItems, fromItem, withOutcome } from './errors';
+import { checkItems, fromItem, HoldfastError, withOutcome } from './errors';
 import { SILENCE_MAX_MS } from './stream';
 
 const ATTEMPT_MIN_MS = 2_000;
@@ -21,7 +21,10 @@ export class Settlements {
     const deadline = now() + this.cluster.timeoutMs;
     for (let mayBeApplied = false; ;) {
       const index = this.#waiting.push(settlement) - 1;
-      const { error } = (await (this.#response ??= this.#send(leaseMs))).results[index];
+      const { results } = await (this.#response ??= this.#send(leaseMs)).catch((failure: unknown) => {
+        throw mayBeApplied && failure instanceof HoldfastError ? withOutcome(failure, 'UNKNOWN') : failure;
+      });
+      const { error } = results[index];
       if (!error) return;
       const failure = fromItem(error);
       if (failure.retryAfterMs === undefined || now() > deadline) throw mayBeApplied ? withOutcome(failure, 'UNKNOWN') : failure;

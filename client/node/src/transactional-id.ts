@@ -55,6 +55,8 @@ export class TransactionalId {
   }
 
   async #run(requests: Publish[], input?: Input): Promise<HoldfastError | undefined> {
+    const refusal = await input?.confirm().catch((error: HoldfastError) => error);
+    if (refusal) return refusal;
     const start = now();
     const deadline = start + this.timeoutMs;
     for (;;) {

@@ -53,8 +53,11 @@ export class Worker extends Receiver {
   readonly #changed = new Condition();
   readonly #waiting: Job[] = [];
   readonly #running = new Set<Job>();
+  readonly #settling = new Set<Job>();
   #loops = 0;
-  #settling = 0;
+  #isPolling = false;
+  /** The running jobs whose handler has called close. */
+  readonly #closers = new WeakSet<Job>();
   #tickedAt = 0;
   #isRunning = false;
 
@@ -82,7 +85,7 @@ export class Worker extends Receiver {
     check('the handler', handler, 'function');
     if (arguments.length > 1) throw new TypeError('give options such as concurrency to client.worker(), not to run()');
     this.begin();
-    this.#isRunning = true;
+    this.#isRunning = this.#isPolling = true;
     // A handler that hangs must not keep the process alive after the client is closed.
     const ticker = setInterval(() => (this.cluster.isClosed ? ticker.unref() : this.#tick()), TICK_MS);
     const stopWatchingExit = onExit(() => this.#warnOfExit());
@@ -96,7 +99,9 @@ export class Worker extends Receiver {
     } finally {
       this.stop();
       this.#releaseWaiting();
-      while (this.#loops || this.#settling) await this.#changed.wait();
+      this.#isPolling = false;
+      this.#changed.notify();
+      while (this.#loops || this.#settling.size) await this.#changed.wait();
       clearInterval(ticker);
       stopWatchingExit();
       this.#isRunning = false;
@@ -106,14 +111,24 @@ export class Worker extends Receiver {
   }
 
   protected async finish(): Promise<void> {
-    const warning = () => `close() still waits for ${this.#running.size} handlers of group ${this.group}; a handler must call stop() instead`;
+    const warning = () => `close() still waits for ${this.#running.size} handlers of group ${this.group}, and for their sends`;
     const timer = setTimeout(() => this.cluster.warn(warning()), CLOSE_USUAL_MAX_MS).unref();
-    while (this.#isRunning) await this.#changed.wait();
+    const caller = this.#running.values().find(({ span }) => this.cluster.sends.isHandling(span));
+    if (caller) this.#closers.add(caller);
+    this.#changed.notify();
+    // A handler cannot wait for itself, or for another one that waits for it.
+    const hasOtherWork = () => this.#isPolling || this.#settling.size || this.#running.values().some((job) => !this.#closers.has(job));
+    while (caller ? hasOtherWork() : this.#isRunning) await this.#changed.wait();
     clearTimeout(timer);
   }
 
+  /** After a close in a handler, the client must still wait for the job of that handler. */
+  protected override end(): void {
+    if (!this.#isRunning) super.end();
+  }
+
   get #isPollDue(): boolean {
-    if (this.#settling > JOBS_MAX) return false;
+    if (this.#settling.size > JOBS_MAX) return false;
     if (!this.#waiting.length && this.#loops < this.#concurrency) return true;
     return !this.options.prefetch && this.#waiting.length < this.#window.spare / 2
       && this.#waiting.reduce((sum, { bytes }) => sum + bytes, 0) < WAITING_BYTES_MAX;
@@ -135,7 +150,7 @@ export class Worker extends Receiver {
     request.groupId = groupId;
     if (!deliveries.length) this.#window.reset();
     const ageMs = blockedMs() - blockedBefore;
-    for (const delivery of deliveries) this.#waiting.push(new Job(this.#settlements, delivery, ageMs, this.#report));
+    for (const delivery of deliveries) this.#waiting.push(new Job(this.#settlements, this.cluster.sends, delivery, ageMs, this.#report));
     while (this.#waiting.length && this.#loops < this.#concurrency && !this.stopped.aborted) void this.#work(handler);
   }
 
@@ -165,7 +180,7 @@ export class Worker extends Receiver {
   #tick(): void {
     this.#tickedAt = performance.now();
     if (!this.options.prefetch && this.#tickedAt - this.#waiting[0]?.arrivedAt > WAITING_MAX_MS) this.#releaseWaiting();
-    for (const job of [...this.#running, ...this.#waiting]) job.keepLease(this.#leaseMs);
+    for (const job of [...this.#running, ...this.#waiting, ...this.#settling]) job.keepLease(this.#leaseMs);
   }
 
   #releaseWaiting(): void {
@@ -174,15 +189,15 @@ export class Worker extends Receiver {
   }
 
   #settle(job: Job, settlement?: Settlement): void {
-    this.#settling++;
+    this.#settling.add(job);
     void job.settle(settlement).then(() => {
-      this.#settling--;
+      this.#settling.delete(job);
       this.#changed.notify();
     });
   }
 
   #warnOfExit(): void {
-    const count = this.#waiting.length + this.#running.size + this.#settling;
+    const count = this.#waiting.length + this.#running.size + this.#settling.size;
     if (count) this.cluster.warnAtOnce(`await client.close() before the process exits: ${count} jobs of group ${this.group} can come again`);
   }
 

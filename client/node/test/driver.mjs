@@ -69,6 +69,14 @@ if (command === 'produce') {
     console.log(`stored ${value}`);
     if (value % 4 < 2) await (value % 4 ? prepared.rollBack() : prepared.commit()).catch((error) => console.error(error.message));
   });
+} else if (command === 'relay-records') {
+  const producer = client.producer(group);
+  for await (const { value } of untilEndOfInput(client.consumer(topic, group))) producer.send({ key: Buffer.alloc(1000), value });
+} else if (command === 'relay-jobs') {
+  const producer = client.producer(group);
+  await untilEndOfInput(client.worker(topic, group, { concurrency: 8 })).run(({ value }) => {
+    producer.send({ key: Buffer.alloc(1000), value });
+  });
 } else if (command === 'request') {
   const requests = await client.subscribe(topic, { group: topic });
   const answering = (async () => {

@@ -4,18 +4,21 @@ import uuid
 from collections.abc import Callable
 from datetime import datetime
 from functools import wraps
+from time import monotonic
 from typing import Unpack, cast
 
 from ._api import encode, message_class
 from ._calls import Caller
 from ._checks import Seconds
+from ._errors import HoldfastError
 from ._lifetime import Closable, open_parts
 from ._prepared import BasePrepared
 from ._publisher import Published, Publisher
 from ._receiver import Receiver, closing_when_dropped
 from ._records import Data, Fields, Headers, Record, fill_record
+from ._sends import Span, handled_span
 from ._subscription import BaseMessage, to_message
-from ._waiting import Steps, blocking
+from ._waiting import Steps, blocking, within
 
 
 def opener[**P, T](kind: Callable[P, T]) -> Callable[P, T]:
@@ -72,12 +75,16 @@ class BaseClient[M: BaseMessage, R: BasePrepared](Caller, Closable):
     def _reply(
         self, message: BaseMessage | Record, value: Data, *, headers: Headers = None, timeout: Seconds | None = None
     ) -> Steps[None]:
-        """Answers a request that a subscription, a consumer or a worker has got."""
+        """Answers a request that a subscription, a consumer or a worker has got, when the earlier sends are stored."""
         if not isinstance(message, BaseMessage | Record):
             raise TypeError(f"give the message or the record of the request, not a {type(message).__name__}")
         if not message.reply_to:
             raise ValueError("this message is no request: check its reply_to before you reply")
-        yield from self._publish(message.reply_to, value, headers=headers, timeout=timeout)
+        seconds = self._seconds(timeout)
+        deadline = monotonic() + seconds
+        since = Span(message._first_send if isinstance(message, BaseMessage) else self._sends.count)
+        yield from within(seconds, self._sends.confirm(self._sends.so_far(handled_span() or since)), "NOT_APPLIED")
+        yield from self._publish(message.reply_to, value, headers=headers, timeout=max(deadline - monotonic(), 0.001))
 
     def _prepare(
         self,
@@ -125,5 +132,11 @@ class BaseClient[M: BaseMessage, R: BasePrepared](Caller, Closable):
                 part._abort()
             if self._shared_link:
                 self._shared_link.close()
+        try:
+            self._sends.report()  # of producers that the application has dropped
+        except HoldfastError as error:
+            failures.append(error)
+        for other in failures[1:]:
+            failures[0].add_note(f"the close has also failed with: {other}")
         if failures:
             raise failures[0]

@@ -9,7 +9,9 @@ from pathlib import Path
 
 from ._checks import check_functions, duration, positive
 from ._contexts import read_context, read_text
+from ._last_flush import sigterm
 from ._records import AroundReceive, OnSend
+from ._sends import Sends
 
 _ADDRESS = re.compile(r"(?:\[[0-9a-fA-F:.%]+]|[^:/\s]+):([0-9]{1,5})")
 
@@ -48,9 +50,8 @@ class Cluster:
         self._last_answered = random.randrange(len(self._addresses))
         self._timeout = positive("timeout", duration("timeout", timeout))
         self._is_closed = False
-        self._last_failed: object = (
-            None  # keeps a dropped producer, so that the close of the client reports its failure
-        )
+        self._sends = Sends()
+        sigterm.install()  # the sends may all come from other threads
 
         if sum(map(bool, (user or password, api_key, token))) > 1:
             raise ValueError("give only one of a user with a password, an api_key and a token")

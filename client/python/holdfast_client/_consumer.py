@@ -128,7 +128,7 @@ class BaseConsumer(Member):
     def _may_begin(self) -> bool:
         membership = self._membership
         return (
-            not (self._is_stopped or self._in_hand or self._transaction or self._seek_failure)
+            not (self._is_stopped or self._in_hand or self._transaction or self._loop_failure)
             and membership.handled_assignments == membership.assignments
             and monotonic() < membership.fresh_until
         )
@@ -140,15 +140,15 @@ class BaseConsumer(Member):
         return bool(
             (self._inbox and monotonic() < membership.fresh_until)
             or self._transaction
-            or self._seek_failure
+            or self._loop_failure
             or (self._announced and self._announced_in.has_ended)
             or (membership.handled_assignments < membership.assignments and not membership.has_ended)
         )
 
     def _report_event(self) -> Steps[bool]:
         self._give_back()
-        if failure := self._seek_failure:
-            self._seek_failure = None
+        if failure := self._loop_failure:
+            self._loop_failure = None
             raise failure
         yield from self._announce_loss()
         with self._monitor:
@@ -202,8 +202,8 @@ class BaseConsumer(Member):
             yield from self._commit_and_leave()
         finally:
             self._abort()
-        if self._seek_failure:
-            raise self._seek_failure
+        if self._loop_failure:
+            raise self._loop_failure
 
     def _commit_and_leave(self) -> Steps[None]:
         yield Wait(self._monitor, lambda: not self._seeks or self._has_ended, SILENCE_SECONDS)
@@ -211,6 +211,7 @@ class BaseConsumer(Member):
             log.warning("the node has not confirmed a seek of the group %s", self._group)
         self._is_closing = True
         self._leave()
+        yield Wait(self._monitor, lambda: not self._held or self._has_ended)
         yield Wait(self._monitor, lambda: self._has_ended or self._membership.has_ended, SILENCE_SECONDS)
         if not self._has_ended and not self._membership.has_ended:
             log.warning("the node has not confirmed the last commit, so the group may deliver some records again")

@@ -7,6 +7,7 @@ from ._consumer import BaseConsumer
 from ._errors import HoldfastError, Outcome
 from ._jobs import BaseJob, settlement_after
 from ._records import Record
+from ._sends import Span
 
 
 class ConsumedRecords:
@@ -15,17 +16,20 @@ class ConsumedRecords:
     method = "ConsumerGroupService/CommitOffsets"
 
     def __init__(self, consumer: BaseConsumer) -> None:
-        self._consumer = consumer
+        self._consumer, self.sends = consumer, consumer._sends
         with consumer._monitor:
             if consumer._transaction in ("open", "committing"):
                 raise RuntimeError("commit or abort the earlier transaction of this consumer first")
             consumer._transaction = "open"
             self._membership = consumer._membership
+            self._earlier = [span for _, span in consumer._held]  # the commit covers their records too
             in_hand = [one for one in islice(consumer._inbox, consumer._in_hand) if isinstance(one, Record)]
         self._last = {(record.topic, record.partition, record.ownership_epoch): record.offset for record in in_hand}
 
-    def begin_commit(self) -> None:
+    def begin_commit(self) -> list[Span]:
+        """Returns the sends outside the transaction that the commit waits for."""
         self._consumer._transaction = "committing"
+        return [*self._earlier, self.sends.end(Span(self._consumer._first_send))]
 
     def request(self) -> bytes:
         if not self._last or self._membership.has_ended:
@@ -61,14 +65,15 @@ class LeasedJob:
     def __init__(self, job: BaseJob) -> None:
         if job._lease.is_in_transaction:
             raise RuntimeError("give a job to one transaction only")
-        self._leases, self._lease = job._leases, job._lease
+        self._leases, self._lease, self.sends = job._leases, job._lease, job._leases.sends
         self._lease.is_in_transaction = self._leases.has_blocks = True
 
-    def begin_commit(self) -> None:
+    def begin_commit(self) -> list[Span]:
         self._lease.warns = False  # the commit reports a lost lease
+        return [self.sends.end(self._lease.span)]
 
     def request(self) -> bytes:
-        if self._lease.settlement:
+        if self._leases.is_settled(self._lease):
             raise HoldfastError("LEASE_LOST", "NOT_APPLIED", "the job is settled already, or its worker is closed")
         accept = {"lease_token": self._lease.token, "outcome": "OUTCOME_ACCEPT"}
         return encode("SettleRequest", topic=self._leases.topic, group=self._leases.group, settlements=[accept])

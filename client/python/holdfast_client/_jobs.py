@@ -2,10 +2,10 @@
 
 from datetime import timedelta
 
-from ._api import Message, convert, seconds
+from ._api import Message, seconds
 from ._checks import Seconds
-from ._errors import HoldfastError
-from ._leases import ACCEPT, RELEASE, Lease, Leases, Settlement
+from ._errors import HoldfastError, with_outcome
+from ._leases import ACCEPT, RELEASE, Lease, Leases, Settlement, failed
 from ._lifetime import Closable
 from ._log import log
 from ._records import to_record
@@ -17,7 +17,7 @@ class Retry(Exception):
 
     def __init__(self, reason: str = "", *, delay: Seconds | None = None) -> None:
         super().__init__(reason)
-        self._settlement = _failure("RETRY", reason, delay)
+        self._settlement = failed("RETRY", reason, delay)
 
 
 class Reject(Exception):
@@ -25,24 +25,14 @@ class Reject(Exception):
 
     def __init__(self, reason: str = "") -> None:
         super().__init__(reason)
-        self._settlement = _failure("REJECT", reason)
-
-
-def _failure(outcome: str, reason: str, delay: Seconds | None = None) -> Settlement:
-    if not isinstance(reason, str):
-        raise TypeError(f"the reason must be a str, not {reason!r}. Give a delay by its name")
-    text = reason[:200].encode(errors="replace")
-    settlement = convert("Settlement", {"outcome": f"OUTCOME_{outcome}", "reason": text, "delay": delay})
-    if delay is not None and settlement["delay"]["seconds"] > 30 * 86400:
-        raise ValueError(f"delay must be at most 30 days, in seconds or as a timedelta, not {delay!r}")
-    return settlement
+        self._settlement = failed("REJECT", reason)
 
 
 def settlement_after(cause: BaseException | None) -> Settlement:
     """For an unfinished job. An interrupt or a cancellation is not the job's failure."""
     if isinstance(cause, Retry | Reject):
         return cause._settlement
-    return _failure("RETRY", repr(cause)) if isinstance(cause, Exception) else RELEASE
+    return failed("RETRY", repr(cause)) if isinstance(cause, Exception) else RELEASE
 
 
 def report_failure(job: BaseJob, failure: Exception) -> None:
@@ -53,7 +43,7 @@ def report_failure(job: BaseJob, failure: Exception) -> None:
 
 class BaseJob(Closable):
     _worker: object = None  # keeps a worker open that the application has dropped
-    _has_timed_out = False
+    _timed_out: Settlement | None = None
 
     def __init__(self, leases: Leases, delivery: Message, now: float, size: int) -> None:
         self.record = to_record(leases.topic, delivery.record)
@@ -63,7 +53,7 @@ class BaseJob(Closable):
         self._arrived, self._size = now, size
 
     def _accept(self, *, timeout: Seconds | None = None) -> Steps[None]:
-        """The job is done. The group never delivers it again."""
+        """The job is done when the earlier sends are stored. If one has failed unseen, it is retried instead."""
         if self._lease.is_in_transaction:
             raise RuntimeError("do not accept this job: its transaction does that")
         return within(timeout, self._settle(ACCEPT))
@@ -72,11 +62,11 @@ class BaseJob(Closable):
         self, reason: str = "", *, delay: timedelta | float | None = None, timeout: Seconds | None = None
     ) -> Steps[None]:
         """The job has failed. It comes again after the delay, or is a dead letter if it has failed too often."""
-        return within(timeout, self._settle(_failure("RETRY", reason, delay)))
+        return within(timeout, self._settle(failed("RETRY", reason, delay)))
 
     def _reject(self, reason: str = "", *, timeout: Seconds | None = None) -> Steps[None]:
         """The job can never succeed. It becomes a dead letter."""
-        return within(timeout, self._settle(_failure("REJECT", reason)))
+        return within(timeout, self._settle(failed("REJECT", reason)))
 
     def _release(self, *, timeout: Seconds | None = None) -> Steps[None]:
         """The job comes again at once, and has not failed."""
@@ -85,14 +75,16 @@ class BaseJob(Closable):
     def _settle(self, settlement: Settlement) -> Steps[None]:
         leases, lease = self._leases, self._lease
         # After a timeout, the same call waits for the same settlement again.
-        is_repeated = lease.settlement == settlement and self._has_timed_out
+        is_repeated = settlement == self._timed_out
         if not is_repeated and not leases.settle(lease, settlement, warns=False):
             raise HoldfastError("LEASE_LOST", "NOT_APPLIED", "the job is settled already, or its worker is closed")
         try:
             yield Wait(leases.monitor, lambda: lease not in leases.held)
         except GeneratorExit:
-            lease.warns = self._has_timed_out = True
+            lease.warns, self._timed_out = True, settlement
             raise
+        if lease.refusal:
+            raise with_outcome(lease.refusal, "NOT_APPLIED")
         if lease.error:
             raise lease.error
 

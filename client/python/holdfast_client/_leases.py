@@ -1,15 +1,17 @@
 """Keeps the leases of a worker alive, and settles them: QueueService.Settle."""
 
 import math
-from itertools import islice
+from itertools import islice, takewhile
 from time import monotonic
 from typing import Any
 
 from ._api import convert, message_class
+from ._checks import Seconds
 from ._cluster import Cluster
 from ._errors import HoldfastError, closed_error, item_error, with_outcome
 from ._link import SILENCE_SECONDS, Link
 from ._log import log
+from ._sends import Span
 from ._threads import start_thread
 from ._waiting import Monitor
 
@@ -20,17 +22,30 @@ RELEASE: Settlement = {"outcome": "OUTCOME_RELEASE"}
 
 _Request = message_class("SettleRequest")
 _SETTLEMENTS_MAX = 1000
+_SENDS_SECONDS = 0.05  # a wait for sends delays other settlements by at most this time
+
+
+def failed(outcome: str, reason: str, delay: Seconds | None = None) -> Settlement:
+    if not isinstance(reason, str):
+        raise TypeError(f"the reason must be a str, not {reason!r}. Give a delay by its name")
+    text = reason[:200].encode(errors="replace")
+    settlement = convert("Settlement", {"outcome": f"OUTCOME_{outcome}", "reason": text, "delay": delay})
+    if delay is not None and settlement["delay"]["seconds"] > 30 * 86400:
+        raise ValueError(f"delay must be at most 30 days, in seconds or as a timedelta, not {delay!r}")
+    return settlement
 
 
 class Lease:
     settlement: Settlement | None = None
     error: HoldfastError | None = None
+    refusal: HoldfastError | None = None  # a failed send has turned the accept into a retry
     deadline = math.inf  # of the settlement
     is_in_doubt = is_in_transaction = False
     warns = True  # whether a failure goes to the log
 
     def __init__(self, token: bytes, seconds: float, now: float) -> None:
         self.token, self.seconds, self.renewed = token, seconds, now
+        self.span = Span(0)  # until the application takes the job
 
 
 class Leases:
@@ -40,9 +55,10 @@ class Leases:
         self.topic, self.group, self.monitor = topic, group, Monitor()
         self.held: set[Lease] = set()  # until the settlement has a result, or the lease is lost
         self.unsent: dict[Lease, None] = {}  # the settlements among them, in order
+        self.accepted: dict[Lease, None] = {}  # those whose accept waits for sends, in order
         self.has_blocks = False  # the application settles with `with job`, or with a handler
         self._next_extension, self._is_closed = math.inf, False
-        self._link, self._timeout = Link(cluster), cluster._timeout
+        self._link, self._timeout, self.sends = Link(cluster), cluster._timeout, cluster._sends
         start_thread("leases", self._run)
 
     def add(self, leases: list[Lease]) -> None:
@@ -58,15 +74,35 @@ class Leases:
     def settle(self, lease: Lease, settlement: Settlement, *, warns: bool) -> bool:
         """False if the lease has a settlement already, or the worker is closed."""
         with self.monitor.lock:
-            if lease.settlement or self._is_closed:
+            if self.is_settled(lease) or self._is_closed:
                 return False
-            lease.settlement, lease.warns, lease.error = settlement, warns, None
-            lease.deadline = monotonic() + self._timeout
+            lease.warns, lease.error = warns, None
             self.held.add(lease)
-            self.unsent[lease] = None
-            if len(self.unsent) == 1:
-                self.monitor.notify_all()
+            self.sends.end(lease.span)
+            if settlement is not ACCEPT:
+                self._queue(lease, settlement)
+            elif self.sends.are_done(lease.span.end):
+                self._queue_accept(lease)
+            else:
+                self.accepted[lease] = None
+                if len(self.accepted) == 1:
+                    self.monitor.notify_all()
             return True
+
+    def is_settled(self, lease: Lease) -> bool:
+        return bool(lease.settlement) or lease in self.accepted
+
+    def _queue_accept(self, lease: Lease) -> None:
+        lease.refusal = self.sends.refusal(lease.span)
+        if lease.refusal and lease.warns:
+            log.warning("a job of %s comes again, because a send has failed: %s", self.topic, lease.refusal)
+        self._queue(lease, failed("RETRY", str(lease.refusal)) if lease.refusal else ACCEPT)
+
+    def _queue(self, lease: Lease, settlement: Settlement) -> None:
+        lease.settlement, lease.deadline = settlement, monotonic() + self._timeout
+        self.unsent[lease] = None
+        if len(self.unsent) == 1:
+            self.monitor.notify_all()
 
     def forget(self, lease: Lease) -> None:
         """A transaction has accepted the job."""
@@ -84,6 +120,7 @@ class Leases:
 
     def after_fork(self) -> None:
         self.monitor, self.held, self.unsent, self._is_closed = Monitor(), set(), {}, True
+        self.accepted = {}
 
     def _run(self) -> None:
         while due := self._await_due():
@@ -108,8 +145,13 @@ class Leases:
 
     def _await_due(self) -> dict[Lease, Settlement | None]:
         """None stands for an extension."""
-        with self.monitor:
-            while not self._is_closed:
+        while True:
+            with self.monitor:
+                if self._is_closed:
+                    return {}
+                for lease in list(takewhile(lambda one: self.sends.are_done(one.span.end), self.accepted)):
+                    del self.accepted[lease]
+                    self._queue_accept(lease)
                 now = monotonic()
                 due = list(islice(self.unsent, _SETTLEMENTS_MAX))
                 if now >= self._next_extension:
@@ -118,8 +160,11 @@ class Leases:
                     due += [lease for lease, time in times.items() if time <= now][:_SETTLEMENTS_MAX]
                 if due:
                     return {lease: lease.settlement for lease in due}
-                self.monitor.wait(min(self._next_extension - now, 3600))
-        return {}
+                if not self.accepted:
+                    self.monitor.wait(min(self._next_extension - now, 3600))
+                    continue
+                awaited = next(iter(self.accepted)).span.end
+            self.sends.until_done(awaited, _SENDS_SECONDS).in_thread()
 
     def _apply(self, results: list[tuple[Lease, HoldfastError | None]], sent: float) -> None:
         failures = []
@@ -132,6 +177,7 @@ class Leases:
                 lease.error = with_outcome(error, "UNKNOWN") if error and is_unknown else error
                 self.held.discard(lease)
                 self.unsent.pop(lease, None)
+                self.accepted.pop(lease, None)
                 if error and lease.warns:
                     failures.append(lease.error)
             else:

@@ -11,10 +11,10 @@ from weakref import WeakKeyDictionary, ref
 from ._checks import Seconds
 from ._cluster import Cluster
 from ._errors import HoldfastError, closed_error
+from ._last_flush import EXIT_SECONDS, watch_celery
 from ._log import log
 from ._waiting import Steps, awaitable, blocking, within
 
-EXIT_SECONDS = 10
 _INTERRUPTED_SECONDS = 3
 
 
@@ -120,7 +120,8 @@ def _logging_failure(steps: Steps[None]) -> Steps[None]:
 
 @cache
 def watch_exit(pid: int) -> None:
-    """The children of multiprocessing skip atexit, and forget the finalizers of their parent."""
+    watch_celery()
+    # The children of multiprocessing skip atexit, and forget the finalizers of their parent.
     if (multiprocessing := sys.modules.get("multiprocessing")) and multiprocessing.parent_process():
         sys.modules["multiprocessing.util"].Finalize(None, _at_exit, exitpriority=0)
 

@@ -1,6 +1,7 @@
 """The side of a consumer that talks to the node: one stream of RecordService.Consume for each membership."""
 
 import math
+from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -13,10 +14,12 @@ from ._errors import HoldfastError, item_error
 from ._log import log
 from ._receiver import stream_ended
 from ._records import DeletedRecords, TopicPartition
+from ._sends import Span
 from ._streams import OnDeleted, RecordStream, to_items
 from ._threads import has_greenlets
 
 _FRESH_SECONDS = 5
+_SENDS_SECONDS = 0.05  # a wait for sends delays a rewind by at most this time
 
 
 @dataclass
@@ -52,8 +55,34 @@ class Member(RecordStream):
         self._is_all_paused = False
         self._paused: set[TopicPartition] = set()
         self._seeks: list[dict[str, object]] = []  # until the node has answered
-        self._seek_failure: HoldfastError | None = None
+        self._loop_failure: HoldfastError | None = None
+        self._sends = cluster._sends
+        # Counts of finished records, each with the sends that its acknowledgement waits for.
+        self._held: deque[tuple[int, Span]] = deque()
         super().__init__(cluster, on_deleted, timeout)
+
+    def acknowledge(self) -> None:
+        with self._monitor.lock:
+            if self._in_hand:
+                super().acknowledge()
+                if self._held and self._held[-1][1].end == self._sends.count:
+                    self._held[-1] = self._processed, self._held[-1][1]
+                else:
+                    self._held.append((self._processed, self._sends.end(Span(self._first_send))))
+
+    def _release_held(self, acknowledged: int) -> int:
+        """Returns the count that the node may get. After a failed send, the other records come again."""
+        while self._held and self._sends.are_done(self._held[0][1].end):
+            count, span = self._held.popleft()
+            if refusal := self._sends.refusal(span):
+                self._held.clear()
+                self._loop_failure, self._processed_deletions = refusal, 0
+                self._leave()
+            else:
+                acknowledged = count
+            if not self._held:
+                self._monitor.notify_all()
+        return acknowledged
 
     def _rewind(self) -> None:
         """Returns all records but those in hand to the node."""
@@ -111,6 +140,7 @@ class Member(RecordStream):
                 if membership.id:
                     self._may_join = self._is_loop_waiting
                 self._inbox.clear()
+                self._held.clear()
                 self._in_hand = self._processed = self._deletions_in_hand = self._processed_deletions = 0
                 self._monitor.notify_all()
 
@@ -123,7 +153,7 @@ class Member(RecordStream):
                 membership.is_rewinding = False
                 del self._seeks[: membership.sent_seeks]
                 if response.rewound.HasField("error"):
-                    self._seek_failure = item_error(response.rewound.error)
+                    self._loop_failure = item_error(response.rewound.error)
             if response.HasField("assignment"):
                 owned = response.assignment.partitions
                 membership.partitions = frozenset(TopicPartition(one.topic, one.partition) for one in owned)
@@ -144,18 +174,26 @@ class Member(RecordStream):
         sent, sent_deletions, is_last = 0, 0, False
 
         def can_rewind() -> bool:
-            return membership.wants_rewind and bool(membership.id) and not membership.is_rewinding
+            is_open = bool(membership.id) and not membership.is_leaving
+            return membership.wants_rewind and is_open and not membership.is_rewinding
 
         while not is_last:
             with self._monitor:
-                has_news = (self._processed, self._processed_deletions) != (sent, sent_deletions)
+                has_news = self._held or self._processed_deletions > sent_deletions
                 is_urgent = membership.has_ended or membership.is_leaving or can_rewind()
                 if not is_urgent and (self._inbox or not has_news):
                     self._monitor.wait(0.1 if self._inbox else None)
+                awaited = self._held[0][1].end if self._held and not can_rewind() else 0
+            if not self._sends.are_done(awaited):
+                self._sends.until_done(awaited, _SENDS_SECONDS).in_thread()
+            with self._monitor:
                 if membership.has_ended:
                     return
-                processed, deletions, is_last = self._processed, self._processed_deletions, membership.is_leaving
-                rewind = self._begin_rewind(membership) if can_rewind() and not is_last else None
+                processed = self._release_held(sent)
+                # The acknowledgement of a deletion must not pass earlier records.
+                deletions = 0 if self._held else self._processed_deletions
+                is_last = membership.is_leaving and not self._held
+                rewind = self._begin_rewind(membership) if can_rewind() else None
             if deletions > sent_deletions:
                 sent_deletions = deletions
                 yield encode("ConsumeRequest", processed_deletions=deletions)

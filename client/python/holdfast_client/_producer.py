@@ -18,7 +18,6 @@ from ._waiting import LET_OTHER_TASKS_RUN, Steps, within
 
 _PRODUCE = "RecordService/Produce"
 _Request = message_class("ProduceRequest")
-_UNSEEN_FAILURES_MAX = 1000
 _RARE_FIELDS = ("message_id", "subject", "reply_to", "priority", "ttl", "event_time", "deliver_at", "delay")
 _NONE_OF_THEM = (None,) * len(_RARE_FIELDS)
 
@@ -36,7 +35,6 @@ class BaseProducer(Sender):
     def _reset(self) -> None:
         super()._reset()
         self._token, self._sequence = b"", 0
-        self._unseen_failures: dict[int | None, HoldfastError] = {}
         self._warned = -math.inf
 
     def _send(
@@ -56,7 +54,7 @@ class BaseProducer(Sender):
         on_done: Callback | None = None,
         timeout: Seconds | None = None,
     ) -> Steps[Receipt]:
-        """Puts a record into the buffer, and waits only while that is full. The producer's thread calls `on_done`."""
+        """Puts a record into the buffer, and waits only while that is full. Another thread calls `on_done`."""
         if on_done is not None and on_done != self._checked_on_done:
             check_functions(False, on_done=on_done)
             self._checked_on_done = on_done
@@ -74,24 +72,14 @@ class BaseProducer(Sender):
             yield from within(timeout, self._enqueue(receipt), "NOT_APPLIED")
         return receipt
 
-    def _result(self, receipt: Receipt) -> Steps[Any]:
-        try:
-            return (yield from super()._result(receipt))
-        except HoldfastError:
-            with self._monitor:
-                self._unseen_failures.pop(receipt._number, None)
-            raise
-
     def _flush(self, timeout: Seconds | None = None) -> Steps[None]:
-        """Waits for all earlier records. Raises the first failure that neither `on_done` nor a receipt has reported."""
+        """Waits for all earlier records. Raises an error for the failures that nothing has reported yet."""
         return within(timeout, self._report(gives_up=False))
 
     def _report(self, gives_up: bool) -> Steps[None]:
         yield self._drained(gives_up)
-        with self._monitor:
-            failures, self._unseen_failures = self._unseen_failures, {}
-        if failures:
-            raise next(iter(failures.values()))
+        yield self._callbacks.until_called()
+        self._sends.report(self, self._topic)
 
     def _close(self, cause: BaseException | None) -> Steps[None]:
         self._refuse_sends()
@@ -172,14 +160,8 @@ class BaseProducer(Sender):
             self._link.closed.wait(0.05)
 
     def _finish(self, results: list[tuple[Receipt, Any]]) -> None:
-        unseen = [(one, error) for one, error in results if isinstance(error, HoldfastError) and not one._on_done]
-        if unseen:
-            self._cluster._last_failed = self
-            with self._monitor:
-                for receipt, error in unseen:
-                    has_room = len(self._unseen_failures) < _UNSEEN_FAILURES_MAX
-                    self._unseen_failures[receipt._number if has_room else None] = error
-            if monotonic() > self._warned + 1 and not self._link.closed.is_set():
-                self._warned = monotonic()
-                log.warning("%d records for %s have failed: %s", len(unseen), self._topic, unseen[0][1])
+        unseen = [error for one, error in results if isinstance(error, HoldfastError) and not one._on_done]
+        if unseen and monotonic() > self._warned + 1 and not self._link.closed.is_set():
+            self._warned = monotonic()
+            log.warning("%d records for %s have failed: %s", len(unseen), self._topic, unseen[0])
         super()._finish(results)

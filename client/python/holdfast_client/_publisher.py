@@ -46,6 +46,7 @@ class Publisher(Sender):
     def publish(self, request: Message, timeout: float) -> Steps[Published]:
         """Takes a request with one message. After a timeout or a cancellation, no further attempt sends it."""
         receipt = Receipt(self, request.SerializeToString(), 1 + len(request.records[0].headers), None)
+        receipt._watchers += 1  # the caller gets each failure, or a timeout
         try:
             return (yield from within(timeout, self._store(receipt)))
         except HoldfastError as error:

@@ -38,6 +38,7 @@ class RecordStream(Receiver[Record | DeletedRecords]):
         self._on_deleted = on_deleted
         self._in_hand = 0  # the application has so many records from the front of the inbox
         self._holder: object = None  # the loop that has taken them
+        self._first_send = 0  # the first that can be their result
         self._processed = 0
         self._deletions_in_hand = self._processed_deletions = 0
         super().__init__(cluster, timeout)
@@ -81,7 +82,7 @@ class RecordStream(Receiver[Record | DeletedRecords]):
     def _take(self, loop: object) -> Record | None:
         with self._monitor.lock:
             if self._inbox and self._may_begin() and isinstance(first := self._inbox[0], Record):
-                self._in_hand, self._holder = 1, loop
+                self._in_hand, self._holder, self._first_send = 1, loop, self._cluster._sends.count
                 return first
         return None
 

@@ -30,6 +30,7 @@ class BaseMessage:
     last_value: bool
     _client: Any = field(repr=False, compare=False)
     _position: str = field(repr=False, compare=False)
+    _first_send: int = field(default=0, repr=False, compare=False)  # the first that can be its result
 
     def _reply(self, value: Data, *, headers: Headers = None, timeout: Seconds | None = None) -> Steps[None]:
         """Answers a request."""
@@ -160,8 +161,8 @@ class BaseSubscription[M: BaseMessage](Receiver[M | Missed]):
             if not self._inbox or self._is_stopped:
                 return None
             item = self._inbox.popleft()
-            if not isinstance(item, Missed) and item._position:
-                self._position = item._position
+            if not isinstance(item, Missed):
+                self._position, item._first_send = item._position or self._position, self._cluster._sends.count
             if not self._inbox:
                 self._monitor.notify_all()
             return item

@@ -1,6 +1,7 @@
 """Starts the background threads, which are greenlets under gevent."""
 
 import _thread
+import asyncio
 import socket
 import threading
 from collections.abc import Callable
@@ -9,6 +10,12 @@ from contextlib import suppress
 
 def has_greenlets() -> bool:
     return socket.socket.__module__.startswith(("gevent", "eventlet"))
+
+
+def thread_or_task() -> object:
+    with suppress(RuntimeError):
+        return asyncio.current_task()
+    return threading.get_ident()
 
 
 def start_thread(name: str, function: Callable[..., object], *arguments: object) -> None:

@@ -94,16 +94,17 @@ class BaseTransaction(Closable):
                 raise HoldfastError("TRANSACTION_NOT_OPEN", "NOT_APPLIED", "begin another transaction: it was aborted")
             self._owner._check_open()
             self._is_open = False
-            for one in self._inputs:
-                one.begin_commit()
-            self._commit_call = self._owner._call = Background(self._run_commit)
+            results = [one.sends.confirm(span) for one in self._inputs for span in one.begin_commit()]
+            self._commit_call = self._owner._call = Background(lambda: self._run_commit(results))
         yield from self._commit_call.result()
 
-    def _run_commit(self) -> None:
+    def _run_commit(self, results: list[Steps[None]]) -> None:
         publishes = [bytes(request) for requests in self._requests.values() for request in requests]
         self._requests = {}
         try:
             blocking(self._owner._opening.end)()
+            for steps in results:
+                blocking(within)(None, steps)
             if publishes or self._inputs:
                 self._owner._coordinator.commit(publishes, self._inputs)
         except HoldfastError as error:

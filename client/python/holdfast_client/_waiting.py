@@ -20,10 +20,10 @@ from ._threads import start_thread
 
 
 class Monitor(threading.Condition):
-    """A condition for which tasks can wait, too."""
+    """A condition for which tasks can wait, too. Its lock is quicker to enter than the condition."""
 
-    def __init__(self) -> None:
-        self.lock = threading.RLock()  # quicker to enter than the condition
+    def __init__(self, shares_lock_with: Monitor | None = None) -> None:
+        self.lock: threading.RLock = shares_lock_with.lock if shares_lock_with else threading.RLock()
         super().__init__(self.lock)
         self.tasks: dict[asyncio.Future[None], Callable[[], object]] = {}
 

@@ -1,11 +1,9 @@
 """The member of a queue group: QueueService.Poll."""
 
-import asyncio
 import socket
-import threading
 import uuid
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from datetime import timedelta
 from time import monotonic
 
@@ -20,6 +18,8 @@ from ._loops import Items
 from ._prefetch import Prefetch
 from ._receiver import INBOX_BYTES_MAX, Receiver
 from ._records import Start, new_group
+from ._sends import Span, handling
+from ._threads import thread_or_task
 from ._together import Together
 from ._waiting import LET_OTHER_TASKS_RUN, Steps, Wait, call_back
 
@@ -27,12 +27,6 @@ _POLL_SECONDS = 1  # a close waits for the poll, because the records of a cancel
 _RECORDS_MAX = 10_000
 _UNBEGUN_SECONDS = 1
 _UNSENT_MAX = 4000
-
-
-def _thread_or_task() -> object:
-    with suppress(RuntimeError):
-        return asyncio.current_task()
-    return threading.get_ident()
 
 
 class BaseWorker[J: BaseJob](Receiver[J]):
@@ -94,7 +88,7 @@ class BaseWorker[J: BaseJob](Receiver[J]):
     def _await_demand(self) -> int:
         """How many jobs the next poll asks for. 0 after a stop."""
         leases = self._leases
-        Wait(leases.monitor, lambda: len(leases.unsent) < _UNSENT_MAX).in_thread()
+        Wait(leases.monitor, lambda: len(leases.unsent) + len(leases.accepted) < _UNSENT_MAX).in_thread()
         with self._monitor:
             while True:
                 now = monotonic()
@@ -157,9 +151,9 @@ class BaseWorker[J: BaseJob](Receiver[J]):
                 lease = job._lease
                 # The node has begun the lease a little before its response arrived.
                 if not lease.error and monotonic() < lease.renewed + 0.9 * lease.seconds:
-                    job._worker = self
+                    job._worker, lease.span = self, Span(self._leases.sends.count)
                     if not self._leases.has_blocks:
-                        self._last_taken = lease, _thread_or_task()
+                        self._last_taken = lease, thread_or_task()
                     return job
                 self._leases.settle(lease, RELEASE, warns=not lease.error)
         return None
@@ -196,12 +190,13 @@ class BaseWorker[J: BaseJob](Receiver[J]):
 
     def _handle_all(self, handle: Callable[[J], Steps[None]], idle_timeout: Seconds | None) -> Steps[None]:
         self._leases.has_blocks = True
-        owner, begun = _thread_or_task(), None
+        owner, begun = thread_or_task(), None
         self._in_handler.add(owner)
         try:
             while job := (yield from self._next_job(begun, idle_timeout)):
                 begun = monotonic()
-                yield from handle(job)
+                with handling(job._lease.span):
+                    yield from handle(job)
         finally:
             with self._monitor:
                 self._in_handler.discard(owner)
@@ -213,12 +208,13 @@ class BaseWorker[J: BaseJob](Receiver[J]):
         try:
             self.stop()
             if cause is None:
-                self._in_handler.discard(_thread_or_task())  # a handler can close its worker
+                self._in_handler.discard(thread_or_task())  # a handler can close its worker
                 yield Wait(self._monitor, lambda: not self._in_handler)
             self._is_closing = True
             self._settle_rest(cause)
             yield Wait(self._monitor, lambda: self._has_ended, SILENCE_SECONDS)
             self._settle_rest(None)
+            yield Wait(self._leases.monitor, lambda: not self._leases.accepted)
             yield Wait(self._leases.monitor, lambda: not self._leases.held, SILENCE_SECONDS)
         finally:
             self._abort()
@@ -229,9 +225,9 @@ class BaseWorker[J: BaseJob](Receiver[J]):
             while self._inbox:
                 leases.settle(self._pop()._lease, RELEASE, warns=True)
         with leases.monitor:
-            begun = [lease for lease in leases.held if not lease.settlement]
+            begun = [lease for lease in leases.held if not leases.is_settled(lease)]
             # An exception is a job's failure only if it cannot come from another job.
-            is_guilty = len(begun) == 1 and not leases.has_blocks and self._last_taken == (begun[0], _thread_or_task())
+            is_guilty = len(begun) == 1 and not leases.has_blocks and self._last_taken == (begun[0], thread_or_task())
             for lease in begun:
                 leases.settle(lease, settlement_after(cause) if is_guilty else RELEASE, warns=True)
         if begun and cause is None:

@@ -1,7 +1,7 @@
 """Runs the package in the fault scenarios that all clients share.
 
 driver.py produce|read|subscribe|request ADDRESSES TOPIC
-driver.py consume|work|transfer|settle|prepare ADDRESSES TOPIC GROUP
+driver.py consume|work|transfer|settle|prepare|relay-records|relay-jobs ADDRESSES TOPIC GROUP
 """
 
 import os
@@ -111,6 +111,15 @@ def run(client, command, topic, group=None):
         copy(client, client.worker(topic, group, create=False), group)
     elif command == "prepare":
         prepare(client, topic, group)
+    elif command == "relay-records":
+        producer = client.producer(group)
+        for record in until_end_of_input(client.consumer(topic, group)):
+            producer.send(record.value, key=bytes(1000))
+    elif command == "relay-jobs":
+        producer = client.producer(group)
+        until_end_of_input(client.worker(topic, group)).run(
+            lambda job: producer.send(job.record.value, key=bytes(1000)), 8
+        )
     elif command == "request":
         request(client, topic)
     else:

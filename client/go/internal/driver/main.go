@@ -52,6 +52,8 @@ func run(command, addresses, topic, group string) error {
 		return subscribe(untilEndOfInput(), client, topic)
 	case "transfer", "settle":
 		return copyOnce(untilEndOfInput(), client, command, topic, group)
+	case "relay-records", "relay-jobs":
+		return relay(untilEndOfInput(), client, command, topic, group)
 	case "prepare":
 		return prepare(client, topic, group)
 	case "request":

@@ -56,6 +56,21 @@ func copyOnce(ctx context.Context, client *holdfast.Client, command, topic, grou
 	})
 }
 
+func relay(ctx context.Context, client *holdfast.Client, command, topic, group string) error {
+	producer := client.NewProducer(group)
+	send := func(ctx context.Context, input *pb.Record) error {
+		_, err := producer.Send(ctx, &pb.Record{Key: make([]byte, 1000), Value: input.Value})
+		return err
+	}
+	if command == "relay-jobs" {
+		worker := client.NewWorker(&pb.PollRequest{Topic: topic, Group: group})
+		worker.Concurrency = 8
+		return worker.Run(ctx, func(ctx context.Context, job *pb.Delivery) error { return send(ctx, job.Record.Record) })
+	}
+	consumer := client.NewConsumer(&pb.ConsumeOpen{Group: group, Topics: []string{topic}})
+	return consumer.Run(ctx, func(ctx context.Context, received holdfast.Received) error { return send(ctx, received.Record) })
+}
+
 func prepare(client *holdfast.Client, topic, group string) error {
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
