@@ -97,6 +97,25 @@ class TierCopiesIT extends TierCluster {
     }
 
     @Test
+    void shouldKeepATierAndABackupOutOfDataDirectories(@TempDir Path own) throws IOException {
+        try (EmbeddedCluster site = EmbeddedCluster.startWith(1, SETTINGS);
+                HoldfastClient ofSite = site.connect()) {
+            Path data = site.dataDirectory(1);
+            Path inside = Files.createDirectories(data.resolve("uploads/inside"));
+            Path link = Files.createSymbolicLink(own.resolve("link"), inside);
+
+            for (Path place : List.of(data, inside, link, data.resolve(".."), cluster.dataDirectory(1))) {
+                assertThatThrownBy(() -> ofSite.tier().set(place.toString(), ""))
+                        .hasMessageContaining("overlaps the data directory");
+            }
+            assertThat(execute(site, "backup create " + link.resolve("backup"))).isNotZero();
+
+            assertThat(inside).isEmptyDirectory();
+            site.passed();
+        }
+    }
+
+    @Test
     void shouldOffloadInAMirrorOnlyWhatItsSourceHasOffloaded() throws Exception {
         fillWithAGroup("mirrored");
         String source = " mirrored --from " + cluster.address(1);

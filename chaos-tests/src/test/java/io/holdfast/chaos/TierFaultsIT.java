@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,6 +41,23 @@ class TierFaultsIT extends TierCluster {
         store = folder.resolve("store");
         assertThatThrownBy(() -> client.tier().set(store.toString(), "")).hasMessageContaining("there is no folder");
         client.tier().set(Files.createDirectory(store).toString(), "");
+    }
+
+    @Test
+    void shouldDeleteOnlyItsTemporaryFilesAtAStart() throws IOException {
+        List<Path> others = new ArrayList<>();
+        List<Path> temporary = new ArrayList<>();
+        for (String name : List.of("tier", "uploads")) {
+            Path place = cluster.dataDirectory(1).resolve(name);
+            others.add(Files.createFile(Files.createDirectories(place.resolve("77/1/0")).resolve("5")));
+            others.add(Files.createFile(place.resolve("77.tier")));
+            temporary.add(Files.createFile(place.resolve("123456")));
+        }
+
+        cluster.restart(1);
+
+        assertThat(others).allMatch(Files::exists);
+        assertThat(temporary).noneMatch(Files::exists);
     }
 
     @BeforeEach

@@ -31,7 +31,7 @@ final class DownCommand implements Callable<Integer> {
         }
         cluster.stop();
         if (delete) {
-            LocalCluster.deleteTree(cluster.folder());
+            cluster.delete();
         }
         Output.line(delete ? "stopped and deleted" : "stopped; the data is in " + cluster.folder());
         return 0;

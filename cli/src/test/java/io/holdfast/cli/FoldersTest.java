@@ -2,6 +2,7 @@ package io.holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.cli.local.LocalCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,7 +20,6 @@ class FoldersTest {
     @TempDir
     Path directory;
 
-    /** down --delete would delete them. */
     @ParameterizedTest
     @ValueSource(strings = {"dev", "up", "quickstart"})
     void shouldRefuseAFolderWithOtherFiles(String command) throws IOException {
@@ -30,6 +30,17 @@ class FoldersTest {
         assertThat(run.code()).isEqualTo(2);
         assertThat(run.err()).contains("thesis.txt").hasLineCount(1);
         assertThat(directory).isDirectoryContaining("glob:**thesis.txt");
+    }
+
+    @Test
+    void shouldDeleteOnlyTheFilesOfTheCluster() throws IOException {
+        LocalCluster.createOnFreePorts(directory, 2, List.of());
+        Path backup = Files.createDirectory(directory.resolve("backup"));
+
+        CommandRun run = CommandRun.of("down", "--delete", "--dir", directory.toString());
+
+        assertThat(run.code()).isZero();
+        assertThat(directory.toFile().listFiles()).containsExactly(backup.toFile());
     }
 
     @Test

@@ -19,7 +19,7 @@ final class DataFolders {
     /** The index of subjects. It checks itself against the logs, so it needs no owner. */
     static final String SUBJECTS = "subjects";
 
-    /** Objects on their way to the tier. It is emptied at each start. */
+    /** Objects on their way to the tier. A start deletes them. */
     static final String TIER = "tier";
 
     /** The folders that writes wait for. */

@@ -2,6 +2,7 @@ package io.holdfast.cli.backup;
 
 import io.holdfast.cli.local.IncidentalFiles;
 import io.holdfast.node.config.ConfigException;
+import io.holdfast.node.config.DataDirectories;
 import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,6 +28,11 @@ final class FolderStore implements BackupStore {
 
     @Override
     public Hold hold() throws IOException {
+        Optional<Path> data = DataDirectories.around(root);
+        if (data.isPresent()) {
+            throw new ConfigException("choose a folder outside of the data directory " + data.get()
+                    + ": the backup would be deleted with the data of that node");
+        }
         DurableDirectory.createPrivate(root);
         FileChannel channel = FileChannel.open(root.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (channel.tryLock() == null) {

@@ -1,6 +1,7 @@
 package io.holdfast.cli.local;
 
 import io.holdfast.storage.log.DurableDirectory;
+import io.holdfast.storage.log.OwnFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -51,7 +52,7 @@ public final class LocalCluster {
     }
 
     /**
-     * Checks that a folder is empty or belongs to Holdfast. Other files would be mixed with the data, and be deleted with it.
+     * Checks that a folder is empty or belongs to Holdfast. Other files would be mixed with the data.
      *
      * @param marker name of a file that each folder of Holdfast has
      * @throws IllegalArgumentException if the folder has other files
@@ -278,6 +279,14 @@ public final class LocalCluster {
 
     public void kill() {
         nodes.forEach(LocalNode::kill);
+    }
+
+    /** Deletes the files of a stopped cluster. Other files in its folder stay, such as a tier or a backup. */
+    public void delete() throws IOException {
+        nodes.forEach(node -> deleteTree(node.folder()));
+        deleteTree(folder.resolve(CERTIFICATES));
+        Files.deleteIfExists(folder.resolve(PORTS_FILE));
+        OwnFiles.deleteIfEmpty(folder);
     }
 
     /** Deletes a folder and everything in it. Has no effect if it does not exist. */

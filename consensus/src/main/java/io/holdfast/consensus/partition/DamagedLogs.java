@@ -1,6 +1,7 @@
 package io.holdfast.consensus.partition;
 
 import io.holdfast.storage.log.DurableDirectory;
+import io.holdfast.storage.log.OwnFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,11 +9,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 
 /** Keeps the logs of damaged replicas that were replaced, unchanged, so that operators can examine them. It keeps only the latest few. */
 public final class DamagedLogs {
     private static final int KEPT = 3;
+    private static final Pattern NAME = Pattern.compile("\\p{Nd}{15}-.+");
 
     private final Path folder;
     private final LongSupplier clockMs;
@@ -31,10 +33,7 @@ public final class DamagedLogs {
         // The name starts with the time, so that the names sort by age.
         Path kept = folder.resolve(String.format(Locale.ROOT, "%015d-%s", clockMs.getAsLong(), log.getFileName()));
         Files.move(log, kept, StandardCopyOption.ATOMIC_MOVE);
-        List<Path> all;
-        try (Stream<Path> there = Files.list(folder)) {
-            all = there.sorted().toList();
-        }
+        List<Path> all = OwnFiles.in(folder, NAME);
         for (Path old : all.subList(0, Math.max(0, all.size() - KEPT))) {
             DurableDirectory.deleteTree(old);
         }

@@ -1,7 +1,7 @@
 package io.holdfast.node.request;
 
 import io.holdfast.consensus.ThreadPools;
-import io.holdfast.storage.log.DurableDirectory;
+import io.holdfast.storage.log.OwnFiles;
 import io.netty.buffer.ByteBuf;
 import java.io.EOFException;
 import java.io.IOException;
@@ -38,7 +38,7 @@ public final class UploadFiles {
         this.folder = folder;
         this.spareBytes = spareBytes;
         this.executor = executor;
-        DurableDirectory.deleteTree(folder);
+        OwnFiles.delete(folder, OwnFiles.NUMBERED);
         measure();
     }
 

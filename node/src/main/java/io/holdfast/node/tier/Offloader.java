@@ -17,7 +17,7 @@ import io.holdfast.node.replica.RoomRules;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.record.WallClock;
-import io.holdfast.storage.log.DurableDirectory;
+import io.holdfast.storage.log.OwnFiles;
 import io.holdfast.v1.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,7 +79,7 @@ final class Offloader implements AutoCloseable {
         this.stores = stores;
         this.holders = holders;
         this.folder = folder;
-        DurableDirectory.deleteTree(folder);
+        OwnFiles.delete(folder, OwnFiles.NUMBERED);
         lastEndNanos = System.nanoTime();
         rounds = new RepeatedTask(
                 this::round,

@@ -17,6 +17,7 @@ import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.TierMetadataCommand;
 import io.holdfast.internal.v1.TierNodeServiceGrpc;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.config.DataDirectories;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
@@ -36,6 +37,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -175,6 +177,7 @@ final class TierOperations implements AutoCloseable {
         CompletableFuture<Void> done = new CompletableFuture<>();
         boolean isStarted = ThreadPools.tryExecute(checks, () -> {
             try (ObjectStore store = TierStores.open(wanted)) {
+                checkOutsideData(wanted);
                 use.run(store);
                 done.complete(null);
             } catch (IOException e) {
@@ -193,6 +196,23 @@ final class TierOperations implements AutoCloseable {
                     Duration.ofSeconds(1));
         }
         return done;
+    }
+
+    /** A place that has objects cannot change, so it stays permitted. */
+    private void checkOutsideData(TierStore wanted) throws IOException {
+        Tier tier = node.state().image().tier();
+        if (TierStores.isBucket(wanted)
+                || (!tier.topics().isEmpty() && tier.store().getPlace().equals(wanted.getPlace()))) {
+            return;
+        }
+        Path place = Path.of(wanted.getPlace());
+        Path own = DataDirectories.real(node.config().dataDirectory());
+        Path real = DataDirectories.real(place);
+        Optional<Path> data = own.startsWith(real) ? Optional.of(own) : DataDirectories.around(place);
+        if (data.isPresent()) {
+            throw Refusal.invalid("use a folder apart from the data directories: on node "
+                    + node.state().nodeId() + ", " + place + " overlaps the data directory " + data.get());
+        }
     }
 
     private CompletableFuture<GetTierResponse> get(RequestContext context, GetTierRequest request) {

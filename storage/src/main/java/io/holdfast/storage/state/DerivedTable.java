@@ -1,5 +1,6 @@
 package io.holdfast.storage.state;
 
+import io.holdfast.storage.log.OwnFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
@@ -33,6 +34,8 @@ import org.rocksdb.WriteOptions;
  * each as a whole. After any {@link #failure}, its owner deletes it. It takes about 48 MiB outside the heap. Thread-safe.
  */
 public final class DerivedTable implements Closeable {
+    private static final Pattern FILES =
+            Pattern.compile("IDENTITY|LOCK|LOG(\\.old\\.\\d+)?|(MANIFEST|OPTIONS)-\\d+.*|\\d+\\.(sst|log|dbtmp).*");
     private static final long WRITE_BUFFER_BYTES = 8L << 20;
     private static final long CACHE_BYTES = 32L << 20;
     /** Smaller files, so that the index of one file takes a small part of the cache. */
@@ -86,12 +89,8 @@ public final class DerivedTable implements Closeable {
         }
         // Without this file, the others are never opened as a table that lacks some rows.
         Files.deleteIfExists(directory.resolve("CURRENT"));
-        try (Stream<Path> files = Files.list(directory)) {
-            for (Path file : files.toList()) {
-                Files.deleteIfExists(file);
-            }
-        }
-        Files.delete(directory);
+        OwnFiles.delete(directory, FILES);
+        OwnFiles.deleteIfEmpty(directory);
     }
 
     /** Why a read or write has failed; null if none has. */
