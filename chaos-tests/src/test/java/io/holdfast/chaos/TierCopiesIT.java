@@ -225,6 +225,87 @@ class TierCopiesIT extends TierCluster {
         }
     }
 
+    @Test
+    void shouldDeleteNoObjectInACloneUntilItIsAdopted(@TempDir Path own) throws Exception {
+        try (EmbeddedCluster site = EmbeddedCluster.startWith(1, SETTINGS);
+                HoldfastClient ofSite = site.connect()) {
+            fill(site, ofSite, own);
+            site.stop(1);
+            List<Path> original = objects(own);
+            Path data = Files.move(site.dataDirectory(1), site.dataDirectory(1).resolveSibling("clone"));
+
+            site.restartWith(1, "node.data-dir=" + data);
+            trimAll(ofSite);
+
+            assertKeptUntilAdopted(site, ofSite, own, original);
+        }
+    }
+
+    @Test
+    void shouldDeleteNoObjectWhileACopyOfANodeUsesTheStore(@TempDir Path own) throws Exception {
+        try (EmbeddedCluster site = EmbeddedCluster.startWith(1, SETTINGS);
+                HoldfastClient ofSite = site.connect()) {
+            fill(site, ofSite, own);
+            site.stop(1);
+            List<Path> original = objects(own);
+            Path home = site.dataDirectory(1).resolve("home");
+            byte[] copied = Files.readAllBytes(home);
+            String before = tokens(own);
+            site.start(1);
+            await("the token of the original's next run", PATIENCE, () -> !tokens(own).equals(before));
+            site.stop(1);
+
+            Files.write(home, copied);
+            site.start(1);
+            trimAll(ofSite);
+
+            assertKeptUntilAdopted(site, ofSite, own, original);
+        }
+    }
+
+    private static void fill(EmbeddedCluster site, HoldfastClient ofSite, Path place) {
+        ofSite.tier().set(place.toString(), "");
+        ofSite.topics()
+                .create(
+                        "orders",
+                        TopicConfig.builder().partitions(1).retainLocalBytes(0L).build());
+        write(ofSite, "orders", 0, 0, 200);
+        awaitOffloaded(site, ofSite, "orders", 0, 160);
+        await("the token of the node", PATIENCE, () -> !tokens(place).isEmpty());
+    }
+
+    private static String tokens(Path place) {
+        try (Stream<Path> files = Files.walk(place, 2)) {
+            StringBuilder all = new StringBuilder();
+            for (Path file : files.filter(one -> one.toString().matches(".*\\.nodes/1-\\w+"))
+                    .toList()) {
+                all.append(Files.readString(file));
+            }
+            return all.toString();
+        } catch (IOException | UncheckedIOException e) { // a file has gone meanwhile
+            return tokens(place);
+        }
+    }
+
+    private static void trimAll(HoldfastClient of) {
+        TopicPartition partition = TopicPartition.of("orders", 0);
+        of.topics().trim(partition, of.topics().offset(partition, Position.latest()));
+    }
+
+    private static void assertKeptUntilAdopted(
+            EmbeddedCluster site, HoldfastClient ofSite, Path place, List<Path> original) throws InterruptedException {
+        await("the report", PATIENCE, () -> ofSite.tier().status().awaitsAdoption());
+        Thread.sleep(7_000); // the wait after a start, and some rounds of the sweeper
+        assertThat(objects(place)).containsAll(original);
+
+        assertThat(execute(site, "tier adopt")).isZero();
+
+        await("the deletion", PATIENCE, () -> site.replicas(ofSite, 1, "orders").get(0).tier().garbageObjects() == 0);
+        assertThat(objects(place)).doesNotContainAnyElementsOf(original);
+        assertThat(ofSite.tier().status().awaitsAdoption()).isFalse();
+        site.passed();
+    }
+
     private static List<Path> objects(Path place) {
         try (Stream<Path> files = Files.walk(place)) {
             return files.filter(file -> file.getFileName().toString().matches("\\d{20}-[0-9a-f-]+"))

@@ -173,6 +173,25 @@ class TierFaultsIT extends TierCluster {
         await("the records", PATIENCE, () -> numbers("damaged").equals(range(0, 300)));
     }
 
+    @Test
+    void shouldStillDeleteObjectsWhenAllNodesAreReplacedOneByOne() {
+        fill("renewed", 200);
+        long id = client.topics().get("renewed").id();
+        for (int node = 1; node <= 3; node++) {
+            cluster.wipe(node);
+            cluster.start(node);
+            cluster.awaitCaughtUp(client, node, "renewed", List.of(200L), PATIENCE);
+            cluster.awaitReady(node);
+            Path home = cluster.dataDirectory(node).resolve("home");
+            await("another node to confirm the new one", PATIENCE, () -> home.toFile().length() > 2);
+        }
+
+        client.topics().trim(TopicPartition.of("renewed", 0), 200);
+
+        await("the deletion", PATIENCE, () -> objects(id).isEmpty());
+        assertThat(client.tier().status().awaitsAdoption()).isFalse();
+    }
+
     /** The last part is pulsar#15914. */
     @Test
     void shouldDeleteTheObjectsOfDeletedRecordsAndTopics() {

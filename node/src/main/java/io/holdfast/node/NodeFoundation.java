@@ -25,6 +25,7 @@ import io.holdfast.node.response.ResponseBudget;
 import io.holdfast.node.server.ApiServer;
 import io.holdfast.node.server.ClusterThreads;
 import io.holdfast.node.server.NodeOperations;
+import io.holdfast.node.tier.NodeHome;
 import io.holdfast.node.tls.CertificateFiles;
 import io.holdfast.node.tls.NodeTls;
 import io.holdfast.node.upgrade.OlderNodes;
@@ -55,6 +56,7 @@ final class NodeFoundation {
     final ResponseBudget responses;
     final StateTables tables;
     final NodeIdentity identity;
+    final NodeHome home;
     final Greetings greetings;
     /** Null if nothing is encrypted. */
     final @Nullable NodeTls tls;
@@ -97,6 +99,7 @@ final class NodeFoundation {
             NativeLibraries.loadAll(libraries.path());
             tables = steps.started("state tables", format.openTables(libraries.path()));
         }
+        home = NodeHome.open(data, config.nodeAddress(), NodeIdentity.read(tables));
         identity = NodeIdentity.open(tables, configured(config, version));
         DataFolders.checkHaveOwner(data, identity);
         greetings = new Greetings(identity);

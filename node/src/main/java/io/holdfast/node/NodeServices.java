@@ -153,7 +153,13 @@ final class NodeServices {
         steps.started(
                 "tier",
                 new TierServices(
-                        node, groups.tier, groups.objects, log.holders(), base.data.resolve(DataFolders.TIER)));
+                        node,
+                        groups.tier,
+                        groups.objects,
+                        log.holders(),
+                        base.home,
+                        base.identity.self(),
+                        base.data.resolve(DataFolders.TIER)));
         steps.started("scrub", new ScrubServices(node, base.identity, base.tables, groups::journals, groups.tier));
         steps.started(
                 "compaction",

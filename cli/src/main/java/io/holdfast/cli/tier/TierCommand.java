@@ -26,7 +26,7 @@ import tools.jackson.databind.ObjectMapper;
 public final class TierCommand extends CommandGroup {
     /** Also for {@code doctor}. */
     public static final String NOT_ADOPTED =
-            "the cluster was recovered, so it deletes no object from before the recovery";
+            "the cluster was recovered, moved or cloned, so it keeps objects that it no longer needs";
 
     public static final String ADOPT = "unless this is a copy of a cluster that still runs, run holdfast tier adopt";
 
@@ -126,7 +126,7 @@ public final class TierCommand extends CommandGroup {
     @Command(
             name = "adopt",
             description = {
-                "Lets a recovered cluster delete the objects from before holdfast node recover, when it no longer needs them.",
+                "Lets a cluster that was recovered, moved or cloned delete the objects that it no longer needs.",
                 "",
                 "Never run it on a copy of a cluster that still runs: the copy would delete records of that cluster."
             })

@@ -53,6 +53,7 @@ final class TierOperations implements AutoCloseable {
             "A cluster of Holdfast keeps records here. Do not delete or change anything.\n".getBytes(UTF_8);
 
     private final NodeContext node;
+    private final TierOwnership ownership;
     private final Path folder;
 
     /** Has no queue, so a store that hangs takes only these threads. */
@@ -64,8 +65,9 @@ final class TierOperations implements AutoCloseable {
     }
 
     /** @param folder for temporary files */
-    TierOperations(NodeContext node, Path folder) {
+    TierOperations(NodeContext node, TierOwnership ownership, Path folder) {
         this.node = node;
+        this.ownership = ownership;
         this.folder = folder;
         node.api()
                 .add(ApiService.of(TierServiceGrpc.getServiceDescriptor())
@@ -76,6 +78,9 @@ final class TierOperations implements AutoCloseable {
         node.api()
                 .addInternal(ApiService.of(TierNodeServiceGrpc.getServiceDescriptor())
                         .unary(TierNodeServiceGrpc.getFindObjectMethod(), (context, request) -> find(request))
+                        .unary(
+                                TierNodeServiceGrpc.getConfirmHomeMethod(),
+                                (context, request) -> ownership.confirm(request))
                         .build());
     }
 
@@ -87,7 +92,12 @@ final class TierOperations implements AutoCloseable {
                     TierRules.check(TierRules.ofStore(image.tier(), wanted));
                     boolean isMoved = !image.tier().topics().isEmpty()
                             && !image.tier().store().equals(wanted);
-                    return use(wanted, store -> mark(context, store, wanted, isMoved));
+                    return use(wanted, store -> {
+                        mark(context, store, wanted, isMoved);
+                        if (!image.tier().store().getPlace().equals(wanted.getPlace())) {
+                            ownership.settle();
+                        }
+                    });
                 })
                 .thenCompose(
                         ok -> submit(context, TierMetadataCommand.newBuilder().setSetStore(wanted)))
@@ -223,8 +233,8 @@ final class TierOperations implements AutoCloseable {
                 GetTierResponse.newBuilder().setHeader(node.headers().header());
         if (tier.hasStore()) {
             response.setStore(tier.store())
-                    .setAwaitsAdoption(
-                            ClusterIds.recoveries(id) > 0 && !tier.adoptedBy().equals(id));
+                    .setAwaitsAdoption(ownership.awaitsAdoption()
+                            || (ClusterIds.recoveries(id) > 0 && !tier.adoptedBy().equals(id)));
         }
         for (long topicId : tier.topics().keySet()) {
             TopicRow topic = image.topic(topicId);
@@ -238,9 +248,14 @@ final class TierOperations implements AutoCloseable {
     }
 
     private CompletableFuture<AdoptTierResponse> adopt(RequestContext context, AdoptTierRequest request) {
-        return submit(
+        return node.metadata()
+                .current(context.left())
+                .thenCompose(image -> image.tier().hasStore()
+                        ? use(image.tier().store(), ownership::adopt)
+                        : CompletableFuture.completedFuture(null))
+                .thenCompose(ok -> submit(
                         context,
-                        TierMetadataCommand.newBuilder().setAdopt(node.state().clusterId()))
+                        TierMetadataCommand.newBuilder().setAdopt(node.state().clusterId())))
                 .thenApply(ok -> AdoptTierResponse.newBuilder()
                         .setHeader(node.headers().header())
                         .build());

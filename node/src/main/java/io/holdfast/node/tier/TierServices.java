@@ -5,6 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.holdfast.consensus.metadata.Tier;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.tier.ObjectCache;
+import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.deletion.RecordHolders;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.NodeContext;
@@ -19,16 +20,18 @@ import java.util.function.ToLongFunction;
 public final class TierServices implements AutoCloseable {
     private final ClusterState state;
     private final Offloader offloader;
+    private final TierOwnership ownership;
     private final TierSweeper sweeper;
     private final TierOperations operations;
 
     /** @param folder for objects on their way */
-    public TierServices(NodeContext node, TierStores stores, ObjectCache downloads, RecordHolders holders, Path folder)
+    public TierServices(NodeContext node, TierStores stores, ObjectCache downloads, RecordHolders holders, NodeHome home, NodeRow self, Path folder)
             throws IOException {
         state = node.state();
         offloader = new Offloader(node, stores, holders, folder);
-        sweeper = new TierSweeper(node, stores, offloader::isUploading);
-        operations = new TierOperations(node, folder);
+        ownership = new TierOwnership(node, stores, home, self, folder);
+        sweeper = new TierSweeper(node, stores, ownership, offloader::isUploading);
+        operations = new TierOperations(node, ownership, folder);
         MetricRegistry registry = node.metrics().registry();
         registry.register("holdfast.tier.uploaded.bytes", (Gauge<Long>) offloader::uploadedBytes);
         registry.register("holdfast.tier.downloaded.bytes", (Gauge<Long>) downloads::downloadedBytes);
@@ -66,6 +69,7 @@ public final class TierServices implements AutoCloseable {
     public void close() {
         operations.close();
         sweeper.close();
+        ownership.close();
         offloader.close();
     }
 }

@@ -12,6 +12,7 @@ import io.holdfast.consensus.tier.ReplicaTier.Work;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.TierMetadataCommand;
 import io.holdfast.internal.v1.TieredTopicRow;
+import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.record.WallClock;
@@ -38,6 +39,7 @@ final class TierSweeper implements AutoCloseable {
 
     private final NodeContext node;
     private final TierStores stores;
+    private final TierOwnership ownership;
     private final Predicate<PartitionReplica> isUploading;
     private final long delayMs;
     private final ExecutorService thread = ThreadPools.upTo(1, ThreadPools.daemons("tier-sweeper"));
@@ -46,17 +48,22 @@ final class TierSweeper implements AutoCloseable {
     private final RepeatedTask rounds;
     private String adoptedBy = "";
 
-    TierSweeper(NodeContext node, TierStores stores, Predicate<PartitionReplica> isUploading) {
+    TierSweeper(NodeContext node, TierStores stores, TierOwnership ownership, Predicate<PartitionReplica> isUploading) {
         this.node = node;
         this.stores = stores;
+        this.ownership = ownership;
         this.isUploading = isUploading;
         this.delayMs = node.config().tierDeleteAfter().toMillis();
         rounds = new RepeatedTask(
                 this::round,
                 () -> !node.state().image().tier().topics().isEmpty(),
-                Math.min(ROUND_MS_MAX, delayMs),
+                roundMs(node.config()),
                 ThreadPools.untilStopped(thread),
                 node.timer());
+    }
+
+    static long roundMs(NodeConfig config) {
+        return Math.min(ROUND_MS_MAX, config.tierDeleteAfter().toMillis());
     }
 
     private void round() {
@@ -100,7 +107,7 @@ final class TierSweeper implements AutoCloseable {
         }
         Sweep sweep = sweeps.computeIfAbsent(replica, first -> new Sweep());
         boolean hasMore = replica.tier().head().getGarbageCount() > 0;
-        while (hasMore && !thread.isShutdown()) {
+        while (hasMore && !thread.isShutdown() && ownership.mayDelete()) {
             hasMore = sweep.run(replica, stores.current(), replica.commands()::commit, beforeMs, mayDelete);
         }
     }
@@ -128,6 +135,9 @@ final class TierSweeper implements AutoCloseable {
 
     /** The topic stays in the metadata while it has objects that only an adoption lets this cluster delete. */
     private void sweep(long topicId, Predicate<String> mayDelete) throws IOException {
+        if (!ownership.mayDelete()) {
+            return;
+        }
         ObjectStore store = stores.current();
         boolean hasInherited = false;
         for (String writer : store.topFolders()) {
