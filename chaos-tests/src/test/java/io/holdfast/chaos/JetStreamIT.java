@@ -2,6 +2,7 @@ package io.holdfast.chaos;
 
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -12,6 +13,8 @@ import io.nats.client.KeyValue;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,6 +93,51 @@ class JetStreamIT {
         }
         user.consumer("c", "");
         assertThat(user.work("c", 3)).containsExactly(1L, 3L, 4L);
+    }
+
+    @Test
+    void shouldEraseMessagesFromAllFilesOfEachReplicaAlsoAcrossARestart() throws Exception {
+        try (EmbeddedCluster cluster = EmbeddedCluster.startWith(3, List.of(RunningCluster.NATS));
+                MirrorSite own = new MirrorSite(cluster)) {
+            JetStreamUser user = user(own, 1, "erased").create("");
+            List<String> values = List.of("first secret", "kept value", "second secret", "secret".repeat(30_000), "z");
+            for (String value : values) {
+                user.connection().jetStream(JetStreamUser.PATIENT).publish("erased.a", value.getBytes(UTF_8));
+            }
+            cluster.awaitCaughtUp(own.client(), 2, "erased", List.of(5L), PATIENCE);
+            cluster.awaitCaughtUp(own.client(), 3, "erased", List.of(5L), PATIENCE);
+            cluster.kill(3);
+
+            List.of(1, 3, 4).forEach(sequence -> user.call("STREAM.MSG.DELETE.@", "seq:" + sequence));
+            cluster.stop(2);
+            cluster.start(3);
+            cluster.start(2);
+
+            for (int node = 1; node <= 3; node++) {
+                Path data = cluster.dataDirectory(node);
+                await("the erasure on node " + node, PATIENCE, () -> !anyFileHas(data, "secret"));
+                assertThat(anyFileHas(data, "kept value")).isTrue();
+            }
+            cluster.kill(1, 2, 3);
+            cluster.startKilled();
+            own.send("erased", "later");
+            assertThat(own.values("erased")).containsExactly("kept value", "z", "later");
+            cluster.passed();
+        }
+    }
+
+    private static boolean anyFileHas(Path data, String text) {
+        try (Stream<Path> files = Files.walk(data)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (!file.startsWith(data.resolve("native"))
+                        && Files.readString(file, ISO_8859_1).contains(text)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException | UncheckedIOException e) { // a file has gone meanwhile
+            return anyFileHas(data, text);
+        }
     }
 
     @Test

@@ -75,11 +75,24 @@ public final class Streams {
 
     /** Fails with {@link ErrorReason#RECORD_NOT_FOUND} if there is no such record. */
     public void delete(String topic, long offset) {
+        delete(topic, offset, false);
+    }
+
+    /**
+     * Like {@link #delete}, and each replica deletes the record's bytes from its files soon afterwards. It is refused while a backup, a
+     * bound queue or an MQTT session needs the record.
+     */
+    public void erase(String topic, long offset) {
+        delete(topic, offset, true);
+    }
+
+    private void delete(String topic, long offset, boolean erases) {
         calls.once(
                 StreamServiceGrpc::newBlockingStub,
                 service -> service.deleteRecord(DeleteRecordRequest.newBuilder()
                         .setTopic(topic)
                         .setOffset(offset)
+                        .setErase(erases)
                         .build()));
     }
 

@@ -8,6 +8,7 @@ import io.holdfast.node.admin.RecoveryServices;
 import io.holdfast.node.backup.BackupServices;
 import io.holdfast.node.backup.MirrorServices;
 import io.holdfast.node.compaction.Compactor;
+import io.holdfast.node.compaction.Eraser;
 import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.connection.ProtocolMetrics;
 import io.holdfast.node.consumer.ConsumerGroupProgress;
@@ -167,6 +168,7 @@ final class NodeServices {
                         state,
                         node.metadata(),
                         log.holders(),
+                        new Eraser(state, groups.partitions, groups::journals),
                         config,
                         base.memory.share(MemoryUse.COMPACTION),
                         base.registry));

@@ -57,6 +57,7 @@ public final class PartitionHost {
     private final PartitionSettings settings;
     private final MemoryShare nodeBudget;
     private final DamagedLogs damagedLogs;
+    private final Erasures erasures;
     private final LogSettings logSettings;
     private final Timer timer;
 
@@ -95,6 +96,11 @@ public final class PartitionHost {
         this.timer = Timer.of(timer);
         DurableDirectory.create(folder);
         this.damagedLogs = new DamagedLogs(folder.resolveSibling("damaged"), clockMs);
+        this.erasures = new Erasures(folder.resolveSibling("erasing"));
+    }
+
+    public Erasures erasures() {
+        return erasures;
     }
 
     public MemoryShare nodeBudget() {
@@ -183,6 +189,7 @@ public final class PartitionHost {
                 replica.newRecords(),
                 payloadReaders,
                 tables,
+                erasures,
                 source,
                 listener,
                 installer);

@@ -15,6 +15,7 @@ import io.holdfast.consensus.raft.GroupMachine;
 import io.holdfast.consensus.raft.NewEntry;
 import io.holdfast.consensus.raft.PayloadStore;
 import io.holdfast.consensus.stream.ReplicaStream;
+import io.holdfast.consensus.stream.StreamTable;
 import io.holdfast.consensus.tier.TierTable;
 import io.holdfast.internal.v1.FetchCheckpointRequest;
 import io.holdfast.internal.v1.FetchCheckpointResponse;
@@ -67,6 +68,7 @@ final class PartitionMachine extends GroupMachine {
     private final LogSettings logSettings;
     private final PayloadReaders payloadReaders;
     private final CheckpointRows rows;
+    private final Erasures erasures;
     private final CheckpointSource source;
     private final DiskRoom room;
     private final CheckpointTransfers transfers = new CheckpointTransfers(System::nanoTime);
@@ -81,6 +83,8 @@ final class PartitionMachine extends GroupMachine {
     private volatile @Nullable PartitionState state;
     private String logFolder = PartitionPaths.FIRST_LOG_FOLDER;
     private boolean released;
+    /** For which {@link #erase} has chosen the segments. Guarded by the state lock. */
+    private @Nullable OffsetRange erasing;
 
     PartitionMachine(
             GroupId group,
@@ -90,6 +94,7 @@ final class PartitionMachine extends GroupMachine {
             NewRecords newRecords,
             PayloadReaders payloadReaders,
             StateTables tables,
+            Erasures erasures,
             CheckpointSource source,
             GroupListener listener,
             Executor installer) {
@@ -101,6 +106,7 @@ final class PartitionMachine extends GroupMachine {
         this.newRecords = newRecords;
         this.payloadReaders = payloadReaders;
         this.rows = new CheckpointRows(tables, group);
+        this.erasures = erasures;
         this.source = source;
         this.room = listener.room();
     }
@@ -293,6 +299,10 @@ final class PartitionMachine extends GroupMachine {
             log().ensureWritten(frame(id), CommandBytes.payload(command));
         }
         PartitionReply reply = state().apply(parsed, frame(id), log());
+        long erased = parsed.getComponentsCount() == 0 ? -1 : table(StreamTable.TYPE).takeErased();
+        if (erased >= 0) {
+            erasures.add(groupId(), new OffsetRange(erased, erased + 1));
+        }
         // Before the entry counts as applied, so that a read which has waited for the entry finds its records.
         ends.advance(reply.getHighWatermark(), state().stableOffset(reply.getHighWatermark()));
         newRecords.applied(id.term(), parsed.getAppend(), reply);
@@ -371,6 +381,27 @@ final class PartitionMachine extends GroupMachine {
                 rewrite.discard();
             }
         }
+    }
+
+    /**
+     * Takes a step to rid the segments of the removed records in a range. Blocks. The other parameters are those of {@link #rewrite}.
+     *
+     * @param offsets the same object in each step, so that later removals do not prolong the work
+     * @return whether the files with these records are deleted
+     */
+    @SuppressWarnings("ReferenceEquality")
+    boolean erase(OffsetRange offsets, long appendedBeforeMs, BooleanSupplier stop) throws IOException {
+        PartitionLog open = locked(() -> {
+            if (erasing != offsets) {
+                erasing = offsets;
+                log().erase(offsets);
+            }
+            return log();
+        });
+        if (open.isErasing()) {
+            rewrite(appendedBeforeMs, stop);
+        }
+        return !open.isErasing() && checkpoint() != null; // a trimmed segment stays until a checkpoint
     }
 
     /** Compaction has covered the records below this offset. Any thread; takes no lock. */
@@ -471,6 +502,14 @@ final class PartitionMachine extends GroupMachine {
                 .setLogFolder(folder)
                 .setRowsGeneration(received.rowsGeneration())
                 .build();
+        // The copy can be older than the other replica's rewrite, and the journal can have what this replica has never erased.
+        if (StreamTable.TYPE
+                .loader()
+                .load(rows.of(StreamTable.TYPE, received.rowsGeneration()))
+                .hasErased()) {
+            erasures.add(groupId(), Erasures.anyOffset());
+            erasing = null;
+        }
         PartitionLog old = log();
         replacing.writeLock().lock();
         try {

@@ -114,4 +114,19 @@ public final class ReplicaCompaction implements ReplicaComponent {
             throw new IOException(e.message(), e);
         }
     }
+
+    /**
+     * Takes a step of an erasure; see {@link #rewrite}. It activates a hibernated partition.
+     *
+     * @param offsets from {@link Erasures#take}
+     * @return whether no segment has the bytes of the records any more
+     */
+    public boolean erase(OffsetRange offsets, long appendedBeforeMs, BooleanSupplier stop) throws IOException {
+        PartitionMachine open = replica.openMachine();
+        if (open == null) {
+            replica.activate();
+            return false;
+        }
+        return open.erase(offsets, appendedBeforeMs, stop);
+    }
 }

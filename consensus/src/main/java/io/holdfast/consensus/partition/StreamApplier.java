@@ -71,6 +71,9 @@ final class StreamApplier {
     StreamReply apply(StreamCommand command, PartitionLog log, long nowMs) throws IOException {
         begin(command.getRules(), log, nowMs);
         long removed = table.remove(ranges(command.getRemovedList()));
+        if (command.hasErased()) {
+            removed += erase(command.getErased(), log);
+        }
         List<OffsetRange> released = ranges(command.getReleasedList());
         table.released(released);
         partition.trim(log, command.getReleasedBefore());
@@ -78,6 +81,16 @@ final class StreamApplier {
                 .filter(range -> range.until() > log.startOffset())
                 .toList());
         return StreamReply.newBuilder().setRemoved(removed).build();
+    }
+
+    /** The log removes the record also if it is the first one, because a trim would leave its bytes in the segment. */
+    private long erase(long offset, PartitionLog log) throws IOException {
+        List<OffsetRange> record = List.of(new OffsetRange(offset, offset + 1));
+        long removed = table.remove(record);
+        table.released(record);
+        log.remove(record);
+        table.erased(offset);
+        return removed;
     }
 
     /** The log has lost these records. */

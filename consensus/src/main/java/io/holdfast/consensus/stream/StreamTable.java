@@ -39,6 +39,10 @@ public final class StreamTable implements ReplicatedTable {
     private long uncheckedFrom;
     private ByteString lastId;
     private long lastAppendMs;
+    private boolean hasErased;
+
+    /** The offset that the current entry has erased; -1 if there is none. */
+    private long erased = -1;
 
     /** By the current entry. */
     private LongStream.Builder removed = LongStream.builder();
@@ -58,6 +62,7 @@ public final class StreamTable implements ReplicatedTable {
         uncheckedFrom = head.hasUncheckedFrom() ? head.getUncheckedFrom() : OffsetBitmap.NONE;
         lastId = head.getLastId();
         lastAppendMs = head.getLastAppendMs();
+        hasErased = head.getHasErased();
         dueMs = nextRemovalMs();
         jobs = countJobs();
     }
@@ -199,6 +204,24 @@ public final class StreamTable implements ReplicatedTable {
         }
     }
 
+    /** The record has left the stream and the log, and its bytes must go. */
+    public void erased(long offset) {
+        hasErased = true;
+        erased = offset;
+    }
+
+    /** The offset that the last entry has erased; -1 if there is none, or if it was taken. */
+    public long takeErased() {
+        long offset = erased;
+        erased = -1;
+        return offset;
+    }
+
+    /** Whether the stream has ever erased a record. */
+    public boolean hasErased() {
+        return hasErased;
+    }
+
     @Override
     public void logTrimmed(long startOffset) {
         index.raiseFloor(startOffset);
@@ -321,6 +344,7 @@ public final class StreamTable implements ReplicatedTable {
                     .setRules(rules)
                     .setLastId(lastId)
                     .setLastAppendMs(lastAppendMs)
+                    .setHasErased(hasErased)
                     .addAllUncommitted(uncommitted.rows());
             if (uncheckedFrom != OffsetBitmap.NONE) {
                 head.setUncheckedFrom(uncheckedFrom);

@@ -40,6 +40,7 @@ public final class BareMachine {
                 new NewRecords(null),
                 null,
                 tables,
+                new Erasures(folder.resolveSibling("erasing")),
                 source,
                 new GroupListener() {},
                 Runnable::run);

@@ -43,6 +43,7 @@ public final class Compactor implements AutoCloseable {
     private final ClusterState state;
     private final MetadataClient metadata;
     private final RecordHolders holders;
+    private final Eraser eraser;
     private final NodeConfig config;
     private final MemoryShare memory;
     /** Limits the bytes that passes and rewrites read; they write fewer. */
@@ -59,12 +60,14 @@ public final class Compactor implements AutoCloseable {
             ClusterState state,
             MetadataClient metadata,
             RecordHolders holders,
+            Eraser eraser,
             NodeConfig config,
             MemoryShare memory,
             MetricRegistry registry) {
         this.state = state;
         this.metadata = metadata;
         this.holders = holders;
+        this.eraser = eraser;
         this.config = config;
         this.memory = memory.limitTo(config.compactionBytesMax());
         rate = RateLimiter.create(config.compactionBytesPerSecond());
@@ -92,6 +95,7 @@ public final class Compactor implements AutoCloseable {
 
     /** Returns whether it has rewritten files. More may be waiting then. */
     private boolean round() throws InterruptedException {
+        eraser.round(this::mustStop);
         boolean hasRewritten = false;
         boolean includesHibernated = round++ % ROUNDS_PER_HIBERNATED_CHECK == 0;
         for (Map.Entry<GroupId, PartitionReplica> one : state.replicas().entrySet()) {
@@ -165,14 +169,17 @@ public final class Compactor implements AutoCloseable {
             return false;
         }
         long before = WallClock.millis() - config.compactionLag().toMillis();
-        long freed = replica.compaction().rewrite(before, () -> {
-            rate.acquire(PIECE_BYTES);
-            return closed || !hasRoom();
-        });
+        long freed = replica.compaction().rewrite(before, this::mustStop);
         if (freed >= 0) {
             freedBytes.mark(freed);
         }
         return freed >= 0;
+    }
+
+    /** Called before each piece of a rewrite. */
+    private boolean mustStop() {
+        rate.acquire(PIECE_BYTES);
+        return closed || !hasRoom();
     }
 
     /** A rewrite frees space in the end, so it also runs on a disk that is nearly full. */

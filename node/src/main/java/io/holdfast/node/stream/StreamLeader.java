@@ -1,6 +1,7 @@
 package io.holdfast.node.stream;
 
 import io.holdfast.consensus.FutureFailures;
+import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Retry;
 import io.holdfast.consensus.SharedCall;
 import io.holdfast.consensus.Timer;
@@ -24,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -35,6 +37,10 @@ import org.jspecify.annotations.Nullable;
 final class StreamLeader {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
     private static final Duration PAUSE = Duration.ofMillis(50);
+    /** A bound queue needs each new record for a moment. Clients of JetStream wait 2 s. */
+    private static final Duration HOLDER_PATIENCE = Duration.ofSeconds(1);
+
+    private static final String ERASE_RULE = "erase";
 
     private final NodeContext node;
     private final Resources resources;
@@ -120,6 +126,30 @@ final class StreamLeader {
     /** Completes with how many of the records were there. */
     CompletableFuture<Long> remove(long... offsets) {
         return offsets.length == 0 ? CompletableFuture.completedFuture(0L) : paced(() -> stream.remove(offsets));
+    }
+
+    /** Takes a committed record out of the stream and the log at once, and has each replica delete its bytes. */
+    CompletableFuture<Long> erase(long offset) {
+        return Retry.every(PAUSE, Timer.of(node.timer(), node.executor()))
+                .within(HOLDER_PATIENCE)
+                .run(
+                        () -> resources.metadata.refreshed().thenRunAsync(() -> checkNotHeld(offset), node.executor()),
+                        failure ->
+                                ERASE_RULE.equals(Errors.refusal(failure).facts().get(Refusal.STREAM_RULE)))
+                .thenCompose(ok -> stream.propose(StreamCommand.newBuilder().setErased(offset)));
+    }
+
+    private void checkNotHeld(long offset) {
+        resources.holders.obstacle(replica, Cause.STREAM, offset + 1).ifPresent(hold -> {
+            throw cannotErase("the record must stay on the disks for " + hold.holder().text());
+        });
+    }
+
+    static Refusal cannotErase(String why) {
+        return Refusal.of(
+                ErrorReason.ERROR_REASON_INVALID_REQUEST,
+                "erase the record later, or delete it without erasing: " + why,
+                Map.of(Refusal.STREAM_RULE, ERASE_RULE));
     }
 
     /** Many removals must wait for checkpoints. */

@@ -16,8 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -410,6 +412,22 @@ public final class Journal implements Closeable {
     }
 
     /**
+     * Has all present files leave the journal, because these groups have erased records. It takes some seconds, and needs a checkpoint
+     * of each of these groups. The request does not survive a restart.
+     *
+     * @return completes when the files are deleted
+     */
+    public CompletableFuture<Void> erase(Set<UUID> erasing) {
+        if (files.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Erasure erasure = new Erasure(Set.copyOf(erasing), lastFile(), settings.nowMs(), new CompletableFuture<>());
+        old.add(erasure);
+        spares.erase(lastFile());
+        return erasure.done();
+    }
+
+    /**
      * Lets files go that are too many, too old or damaged, and prepares the next one. Call this about once a second, after a {@link #flush}.
      * It may flush, too; slow work is done on another thread.
      */
@@ -424,6 +442,7 @@ public final class Journal implements Closeable {
         if (!beginsNewFile
                 && (last.isOlder(settings.fileAgeMsMax(), nowMs)
                         || entriesInFile >= entriesInFileMax
+                        || old.erases(last.number())
                         || prepare(last))) {
             endFile();
         }
@@ -431,6 +450,7 @@ public final class Journal implements Closeable {
             endFile();
             old.shrink(nowMs);
         }
+        old.endErasures();
         storeEnds(write -> work.add(write::run));
     }
 

@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The journals of a node, for the scrub, for repairs and for metrics. Any thread but their writers; methods that can fail wait for the writers. */
+/** The journals of a node, for the scrub, for repairs, for erasures and for metrics. Any thread but their writers; methods that can fail wait for the writers. */
 public record JournalHealth(List<? extends Owner> owners) {
     /** Has the thread that writes a journal. */
     public interface Owner {
@@ -50,6 +53,12 @@ public record JournalHealth(List<? extends Owner> owners) {
     /** Returns when the log has the copies on disk; false if they do not fit it. */
     public boolean fill(LogGap gap, List<LogGap.Copy> copies) throws IOException {
         return isTrueOfAny(unchecked(journal -> gap.fill(journal, copies)));
+    }
+
+    /** See {@link Journal#erase}. A group can have entries in any journal, because it may have changed its engine. */
+    public CompletableFuture<Void> erase(Set<UUID> groups) throws IOException {
+        return CompletableFuture.allOf(
+                fromAll(journal -> List.of(journal.erase(groups))).toArray(CompletableFuture<?>[]::new));
     }
 
     private interface Work<T> {

@@ -3,6 +3,7 @@ package io.holdfast.storage.journal;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when files leave the journal: if there are too many, if they are too old, or if they are damaged. Files leave oldest first. A file
+ * Decides when files leave the journal: if there are too many, if they are too old or damaged, or for an {@link Erasure}. Files leave oldest first. A file
  * that no group needs is dropped. If a group takes no checkpoint, a {@link JournalRewrite} keeps its entries. Only for the writer of the journal.
  */
 final class OldFiles implements Closeable {
@@ -32,6 +33,7 @@ final class OldFiles implements Closeable {
     private final SpareFiles spares;
     private final FileWorker work;
     private final AtomicLong damagedFiles = new AtomicLong();
+    private final List<Erasure> erasures = new ArrayList<>();
     private @Nullable JournalRewrite rewrite;
     /** Since when a group needs a file that is too old or damaged. */
     private long waitingSinceMs = JournalFile.NEVER;
@@ -70,6 +72,26 @@ final class OldFiles implements Closeable {
         return damagedFiles.get();
     }
 
+    void add(Erasure erasure) {
+        erasures.add(erasure);
+    }
+
+    boolean erases(long file) {
+        return erasures.stream().anyMatch(erasure -> erasure.lastFile() >= file);
+    }
+
+    /** Ends the erasures whose files are gone. The {@link FileWorker} deletes them first. */
+    void endErasures() {
+        List.copyOf(erasures).stream()
+                .filter(erasure -> erasure.lastFile() < files.firstKey())
+                .forEach(this::end);
+    }
+
+    private void end(Erasure erasure) {
+        erasures.remove(erasure);
+        work.add(() -> erasure.done().complete(null));
+    }
+
     /** The logs that should get a checkpoint. */
     List<GroupLog> needing() {
         int half = settings.filesMax() / 2;
@@ -87,11 +109,12 @@ final class OldFiles implements Closeable {
         return logs.stream().flatMap(GroupLog::parts);
     }
 
-    /** Number of the last file that is too old or damaged; 0 if there is none. A damaged file stays while a log lacks its entries, because a disk may read it at the next start. */
+    /** Number of the last file that is too old, damaged or to be erased; 0 if there is none. A damaged file stays while a log lacks its entries, because a disk may read it at the next start. */
     private long lastUnwanted(long nowMs) {
         return files.descendingMap().values().stream()
                 .filter(file -> (file.isDamaged() && logs.stream().noneMatch(GroupLog::hasGap))
-                        || file.isOlder(settings.expiryMs(), nowMs))
+                        || file.isOlder(settings.expiryMs(), nowMs)
+                        || erasures.stream().anyMatch(one -> one.isDue(nowMs) && file.number() <= one.lastFile()))
                 .mapToLong(JournalFile::number)
                 .findFirst()
                 .orElse(0);
@@ -204,7 +227,19 @@ final class OldFiles implements Closeable {
         file.usedAt(nowMs);
         done.replaced().forEach(replaced -> work.add(replaced::close)); // only this frees their space
         rewrite = null;
+        followRewrite(file.number(), moved);
         return true;
+    }
+
+    /** The new file has the number of a replaced one, but only the entries of the moved logs. */
+    private void followRewrite(long file, Set<GroupLog> moved) {
+        for (Erasure erasure : List.copyOf(erasures)) {
+            if (moved.stream().anyMatch(log -> erasure.groups().contains(log.group()))) {
+                erasures.set(erasures.indexOf(erasure), erasure.upTo(file));
+            } else if (erasure.lastFile() <= file) {
+                end(erasure);
+            }
+        }
     }
 
     /** Call it when the {@link FileWorker} has finished. */

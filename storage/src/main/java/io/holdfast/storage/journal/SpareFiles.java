@@ -33,8 +33,14 @@ final class SpareFiles {
     /** Number of the last file for which a successor was prepared. */
     private long preparedFor;
 
-    /** @param droppedMs when it left the journal; {@link Long#MAX_VALUE} if it has only zeros */
-    record Spare(Path path, long droppedMs) {
+    /** The files up to this number are not used again. */
+    private long erasedTo;
+
+    /**
+     * @param number that it had in the journal
+     * @param droppedMs when it left the journal; {@link Long#MAX_VALUE} if it has only zeros
+     */
+    record Spare(Path path, long number, long droppedMs) {
         boolean hasEntries() {
             return droppedMs != Long.MAX_VALUE;
         }
@@ -52,7 +58,21 @@ final class SpareFiles {
 
     @Nullable
     Spare take() {
-        return ready.poll();
+        Spare spare = ready.poll();
+        while (spare != null && isErased(spare)) {
+            delete(spare.path);
+            spare = ready.poll();
+        }
+        return spare;
+    }
+
+    /** Has the files deleted that had a number up to this one, also those that are still being dropped. */
+    void erase(long lastFile) {
+        erasedTo = lastFile;
+    }
+
+    private boolean isErased(Spare spare) {
+        return spare.hasEntries() && spare.number <= erasedTo;
     }
 
     /**
@@ -74,7 +94,7 @@ final class SpareFiles {
             // If a power failure restored this file but not the next one, the journal would have a gap.
             DurableDirectory.force(folder);
             if (isKept) {
-                ready.add(new Spare(kept, nowMs));
+                ready.add(new Spare(kept, file.number(), nowMs));
             }
         });
     }
@@ -82,7 +102,7 @@ final class SpareFiles {
     /** Deletes the files whose entries must not stay any longer. */
     void expire(long nowMs) {
         for (Spare spare : ready) {
-            if (spare.hasEntries() && Math.abs(nowMs - spare.droppedMs) >= settings.spareAgeMsMax()) {
+            if (isErased(spare) || (spare.hasEntries() && Math.abs(nowMs - spare.droppedMs) >= settings.spareAgeMsMax())) {
                 ready.remove(spare);
                 delete(spare.path);
             }
@@ -106,7 +126,7 @@ final class SpareFiles {
         work.add(() -> {
             boolean hasRoom = work.freeBytes() > settings.filesMax() * settings.fileBytes();
             if (ready.isEmpty() && hasRoom && fill(path)) {
-                ready.add(new Spare(path, Long.MAX_VALUE));
+                ready.add(new Spare(path, 0, Long.MAX_VALUE));
             } else {
                 Files.deleteIfExists(path);
             }

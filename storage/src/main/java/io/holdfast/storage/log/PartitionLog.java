@@ -267,6 +267,19 @@ public final class PartitionLog implements Closeable {
     }
 
     /**
+     * Makes the segments with removed records of this range worth a {@link #rewrite}, until the log is closed. They take no more frames.
+     */
+    public void erase(OffsetRange range) {
+        segments.current().forEach(segment -> segment.erase(range));
+        segments.current().stream().filter(Segment::isErasing).forEach(writer::seal);
+    }
+
+    /** Whether {@link #erase} has chosen a segment that is not yet rewritten or trimmed. */
+    public boolean isErasing() {
+        return segments.current().stream().anyMatch(Segment::isErasing);
+    }
+
+    /**
      * Chooses adjacent segments to rewrite without the bytes of removed records. The result fits into one segment.
      *
      * @param appliedIndex Raft index of the last applied entry

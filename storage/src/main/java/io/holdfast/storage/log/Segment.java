@@ -42,6 +42,9 @@ final class Segment implements Closeable {
     /** Null if no record was removed. */
     private volatile @Nullable RemovedOffsets removed;
 
+    /** Whether it must be rewritten, however few records are removed. Only in memory. */
+    private volatile boolean isErasing;
+
     private volatile boolean areNamesFlushed;
     /** Whether the name of the file of removed offsets may not be on disk. */
     private volatile boolean isRemovedNew;
@@ -207,7 +210,17 @@ final class Segment implements Closeable {
      */
     boolean isWasteful(long compactedTo) {
         long gone = removed().size();
-        return gone > 0 && (baseOffset < compactedTo || gone >= (double) (nextOffset - baseOffset) / WASTEFUL_PART);
+        return gone > 0
+                && (isErasing || baseOffset < compactedTo || gone >= (double) (nextOffset - baseOffset) / WASTEFUL_PART);
+    }
+
+    /** Makes it {@link #isWasteful wasteful} if it has the bytes of a removed record of this range. */
+    void erase(OffsetRange range) {
+        isErasing |= removed().hasAny(range.from(), range.until());
+    }
+
+    boolean isErasing() {
+        return isErasing;
     }
 
     /** The offset after the last record before {@code until} that was not removed; -1 if this segment has none. */

@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,6 +97,38 @@ class OldFilesTest {
             }
         }
         return found;
+    }
+
+    @Test
+    void shouldEraseAnEntryFromAllFilesAndKeepWhatOtherGroupsNeed() throws IOException {
+        for (int i = 0; i < 100; i++) {
+            writeWithCheckpoint(A, SECRET.repeat(100));
+        }
+        assertThat(filesWith(SECRET)).anyMatch(file -> file.toString().endsWith(SpareFiles.SUFFIX));
+        write(B, "needed");
+
+        CompletableFuture<Void> done = journal.erase(Set.of(A));
+        pass(15);
+
+        assertThat(done).isCompleted();
+        assertThat(filesWith(SECRET)).isEmpty();
+        restart();
+        assertThat(read(B, 1)).isEqualTo("needed");
+    }
+
+    @Test
+    void shouldNotEndAnErasureBeforeItsGroupHasACheckpoint() throws IOException {
+        write(A, SECRET);
+
+        CompletableFuture<Void> done = journal.erase(Set.of(A));
+        pass(30);
+
+        assertThat(done).isNotDone();
+        assertThat(read(A, 1)).isEqualTo(SECRET);
+        journal.group(A).checkpointed(1);
+        pass(1);
+        assertThat(done).isCompleted();
+        assertThat(filesWith(SECRET)).isEmpty();
     }
 
     @Test

@@ -78,6 +78,7 @@ final class ApiError extends RuntimeException {
             case "bytes" -> new ApiError(503, 10077, "maximum bytes exceeded");
             case "subject_records" -> new ApiError(503, 10077, "maximum messages per subject exceeded");
             case "sealed" -> sealed();
+            case "erase" -> new ApiError(500, 10057, why.message() + " (no_erase deletes without erasing)");
             case "rollup" -> new ApiError(500, 10111, "rollup not permitted");
             default -> byReason(why, otherwise);
         };

@@ -141,6 +141,7 @@ final class MessageRequests {
 
     CompletableFuture<ObjectNode> delete(RequestContext context, String name, JsonNode request) {
         long sequence = ApiJson.unsigned(request, "seq");
+        boolean erases = !ApiJson.flag(request, "no_erase");
         return unsealed(context, name)
                 .thenCompose(topic -> jetStream.call(
                         context,
@@ -148,6 +149,7 @@ final class MessageRequests {
                         DeleteRecordRequest.newBuilder()
                                 .setTopic(topic)
                                 .setOffset(sequence - 1)
+                                .setErase(erases)
                                 .build()))
                 .thenApply(ok -> ApiJson.object().put("success", true));
     }
