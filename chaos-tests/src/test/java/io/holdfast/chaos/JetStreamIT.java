@@ -141,6 +141,29 @@ class JetStreamIT {
     }
 
     @Test
+    void shouldRefuseMoreReplicasThanNodesAndReportTheRealNumber() throws Exception {
+        JetStreamUser single = user(other, 1, "copies");
+        JetStreamUser three = user(site, 1, "copies");
+        String wants = "name:'@',subjects:['@.>'],num_replicas:";
+
+        assertThat(single.ask("STREAM.CREATE.@", wants + 3).at("/error/err_code").asInt(0))
+                .isEqualTo(10074);
+        single.create("");
+        assertThat(single.ask("STREAM.UPDATE.@", wants + 3).at("/error/err_code").asInt(0))
+                .isEqualTo(10074);
+        assertThat(three.ask("STREAM.CREATE.@", wants + 5).at("/error/err_code").asInt(0))
+                .isEqualTo(10005);
+
+        for (int asked : List.of(1, 3, 1)) {
+            assertThat(three.call("STREAM.CREATE.@", wants + asked)
+                            .at("/config/num_replicas")
+                            .asInt(0))
+                    .isEqualTo(3);
+        }
+        three.consumer("c", "num_replicas:3");
+    }
+
+    @Test
     void shouldEndThePullsOfALostConnectionWhenItsClientSubscribesAtAnotherNode() throws Exception {
         user(site, 1, "moved").create("").consumer("c", "");
         String connect = "CONNECT {\"verbose\":false,\"headers\":true}\r\n";

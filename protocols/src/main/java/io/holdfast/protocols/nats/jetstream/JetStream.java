@@ -138,10 +138,18 @@ public final class JetStream implements AutoCloseable {
         return known != null ? CompletableFuture.completedFuture(known) : currentStream(context, name);
     }
 
-    /** Afterwards, the node also knows the current consumers. */
+    /** With the real number of replicas. Afterwards, the node also knows the current consumers. */
     CompletableFuture<StreamDeclaration> currentStream(RequestContext context, String name) {
         return refreshed(context)
-                .thenApply(ok -> Optional.ofNullable(findStream(context, name)).orElseThrow(ApiError::streamNotFound));
+                .thenApply(ok -> Optional.ofNullable(catalog.topic(context, DeclaredNames.ofJetStream(name)))
+                        .filter(topic -> topic.config().hasStream())
+                        .map(this::withReplicas)
+                        .orElseThrow(ApiError::streamNotFound));
+    }
+
+    StreamDeclaration withReplicas(TopicView topic) {
+        return declaration(topic.name(), topic.config())
+                .withReplicas(topic.partition(0).replicas().size());
     }
 
     CompletableFuture<Void> refreshed(RequestContext context) {

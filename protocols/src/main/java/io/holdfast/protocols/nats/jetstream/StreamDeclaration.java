@@ -184,6 +184,22 @@ record StreamDeclaration(ObjectNode json, String created) {
                 created.isEmpty() ? ApiJson.time(Timestamp.getDefaultInstance()) : created);
     }
 
+    /** A stream reports the replicas that it has, which can be more than it has asked for. */
+    StreamDeclaration withReplicas(int replicas) {
+        return new StreamDeclaration(json.deepCopy().put("num_replicas", (long) replicas), created);
+    }
+
+    /** The replicas that fulfil the request. A topic has an odd number. */
+    int replicasNeeded() {
+        return (int) number("num_replicas") | 1;
+    }
+
+    /** Whether an existing stream is what this one asks for. */
+    boolean isFulfilledBy(StreamDeclaration existing) {
+        return replicasNeeded() <= existing.number("num_replicas")
+                && withReplicas(0).json.equals(existing.withReplicas(0).json);
+    }
+
     TopicConfig.Builder toTopic() {
         StreamConfig.Builder stream = StreamConfig.newBuilder()
                 .setRecordsMax(limit("max_msgs"))

@@ -34,7 +34,7 @@ final class StreamRequests {
     /** What a record has besides the largest message: its subject, its conditions, and the header of its batch. */
     private static final int RECORD_EXTRA_BYTES = 4 << 10;
 
-    private static final int MANY_REPLICAS = 5;
+    private static final int USUAL_REPLICAS = 3;
 
     private final JetStream jetStream;
 
@@ -99,7 +99,7 @@ final class StreamRequests {
                 jetStream.gateway.config().limits().topicBatchBytesMax());
         CreateTopicRequest create = CreateTopicRequest.newBuilder()
                 .setName(stream.topic())
-                .setConfig(settings(stream).setMaxMessageBytes(bytesMax))
+                .setConfig(settings(stream, 0).setMaxMessageBytes(bytesMax))
                 .build();
         return jetStream
                 .call(context, TopicServiceGrpc.getCreateTopicMethod(), create)
@@ -113,10 +113,7 @@ final class StreamRequests {
                             ApiError.badIf(
                                     topic == null
                                             || !topic.config().hasStream()
-                                            || !jetStream
-                                                    .declaration(topic.name(), topic.config())
-                                                    .json()
-                                                    .equals(stream.json()),
+                                            || !stream.isFulfilledBy(jetStream.withReplicas(topic)),
                                     10058,
                                     "stream name already in use with a different configuration");
                             return false;
@@ -126,11 +123,21 @@ final class StreamRequests {
                         .thenApply(info -> info.put("did_create", isNew)));
     }
 
-    /** A stream never gets fewer replicas than other topics. */
-    private TopicConfig.Builder settings(StreamDeclaration stream) {
-        boolean wantsMany = stream.number("num_replicas") == MANY_REPLICAS
-                && jetStream.catalog.nodes().size() >= MANY_REPLICAS;
-        return stream.toTopic().setReplicas(wantsMany ? MANY_REPLICAS : 0);
+    /**
+     * A stream never gets fewer replicas than other topics, or than it has.
+     *
+     * @param present 0 for a new stream
+     */
+    private TopicConfig.Builder settings(StreamDeclaration stream, long present) {
+        int needed = stream.replicasNeeded();
+        int nodes = jetStream.catalog.nodes().size();
+        if (needed > nodes) {
+            throw nodes == 1
+                    ? new ApiError(500, 10074, "replicas > 1 not supported in non-clustered mode")
+                    : new ApiError(
+                            400, 10005, "no suitable peers for placement: the stream needs " + needed + " nodes");
+        }
+        return stream.toTopic().setReplicas(needed > (present == 0 ? USUAL_REPLICAS : present) ? needed : 0);
     }
 
     CompletableFuture<ObjectNode> update(RequestContext context, String name, JsonNode request) {
@@ -144,7 +151,7 @@ final class StreamRequests {
                             TopicServiceGrpc.getUpdateTopicMethod(),
                             UpdateTopicRequest.newBuilder()
                                     .setName(after.topic())
-                                    .setConfig(settings(after))
+                                    .setConfig(settings(after, before.number("num_replicas")))
                                     .setUpdateMask(FieldMaskUtil.fromString("stream,subjects,dedup_window,replicas"))
                                     .build());
                 })
@@ -168,8 +175,13 @@ final class StreamRequests {
         return jetStream
                 .call(context, StreamServiceGrpc.getDescribeStreamMethod(), asked)
                 .thenApply(found -> {
-                    StreamDeclaration stream =
-                            StreamDeclaration.of(topic, found.getTopic().getConfig());
+                    TopicView view = jetStream.catalog.find(context, topic);
+                    TopicConfig config = found.getTopic().getConfig();
+                    StreamDeclaration stream = StreamDeclaration.of(topic, config)
+                            .withReplicas(
+                                    view == null
+                                            ? config.getReplicas()
+                                            : view.partition(0).replicas().size());
                     ObjectNode info = ApiJson.object()
                             .put("created", stream.created())
                             .put("ts", ApiJson.now())
@@ -178,7 +190,7 @@ final class StreamRequests {
                             .put("limit", found.getSubjectRecordsCount());
                     info.set("config", stream.json());
                     info.set("state", state(found).put("consumer_count", consumerCount(context, topic)));
-                    addCluster(jetStream.catalog.find(context, topic), info);
+                    addCluster(view, info);
                     return info;
                 });
     }
