@@ -126,6 +126,26 @@ class JetStreamIT {
         }
     }
 
+    @Test
+    void shouldKeepAMessageThatCannotBeErasedYet() throws Exception {
+        JetStreamUser user = user(other, 1, "needed").create("");
+        user.publish("ab");
+        other.client().backups().cuts().hold(7, false);
+        try {
+            assertThat(user.ask("STREAM.MSG.DELETE.@", "seq:2").toString()).contains("a running backup", "no_erase");
+            assertThat(user.messages()).isEqualTo(2);
+            user.call("STREAM.MSG.DELETE.@", "seq:1,no_erase:true");
+        } finally {
+            other.client().backups().cuts().release(7);
+        }
+
+        other.client().streams().erase("needed", 1);
+
+        assertThat(user.messages()).isZero();
+        user.publish("c");
+        assertThat(other.values("needed")).containsExactly("c");
+    }
+
     private static boolean anyFileHas(Path data, String text) {
         try (Stream<Path> files = Files.walk(data)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {

@@ -248,7 +248,7 @@ class TierCopiesIT extends TierCluster {
             fill(site, ofSite, own);
             site.stop(1);
             List<Path> original = objects(own);
-            Path home = site.dataDirectory(1).resolve("home");
+            Path home = site.dataDirectory(1).resolve("node-home");
             byte[] copied = Files.readAllBytes(home);
             String before = tokens(own);
             site.start(1);

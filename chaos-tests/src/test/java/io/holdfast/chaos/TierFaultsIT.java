@@ -182,7 +182,7 @@ class TierFaultsIT extends TierCluster {
             cluster.start(node);
             cluster.awaitCaughtUp(client, node, "renewed", List.of(200L), PATIENCE);
             cluster.awaitReady(node);
-            Path home = cluster.dataDirectory(node).resolve("home");
+            Path home = cluster.dataDirectory(node).resolve("node-home");
             await("another node to confirm the new one", PATIENCE, () -> home.toFile().length() > 2);
         }
 

@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code home} of a data directory, by which a node notices that it runs on a copy. Each change is on disk at once. Any thread.
+ * The file {@code node-home} of a data directory, by which a node notices that it runs on a copy. Each change is on disk at once. Any thread.
  *
  * <pre>
  * CLUSTER         the cluster in which the node may delete objects of the tier; empty if there is none yet
@@ -55,7 +55,7 @@ public final class NodeHome {
     }
 
     private Path file() {
-        return data.resolve("home");
+        return data.resolve("node-home");
     }
 
     /** A damaged file names no home. */
@@ -95,7 +95,7 @@ public final class NodeHome {
         List<String> lines = new ArrayList<>(List.of(cluster, place));
         lines.addAll(tokens);
         Path written = Files.write(
-                data.resolve("home.new"),
+                data.resolve("node-home.new"),
                 lines,
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
