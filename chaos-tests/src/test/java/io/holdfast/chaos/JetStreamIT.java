@@ -166,10 +166,14 @@ class JetStreamIT {
         JetStreamUser three = user(site, 1, "copies");
         String wants = "name:'@',subjects:['@.>'],num_replicas:";
 
-        assertThat(single.ask("STREAM.CREATE.@", wants + 3).at("/error/err_code").asInt(0))
+        assertThat(single.ask("STREAM.CREATE.@", wants + 3)
+                        .at("/error/err_code")
+                        .asInt(0))
                 .isEqualTo(10074);
         single.create("");
-        assertThat(single.ask("STREAM.UPDATE.@", wants + 3).at("/error/err_code").asInt(0))
+        assertThat(single.ask("STREAM.UPDATE.@", wants + 3)
+                        .at("/error/err_code")
+                        .asInt(0))
                 .isEqualTo(10074);
         assertThat(three.ask("STREAM.CREATE.@", wants + 5).at("/error/err_code").asInt(0))
                 .isEqualTo(10005);

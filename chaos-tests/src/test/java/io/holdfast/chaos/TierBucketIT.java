@@ -70,7 +70,11 @@ class TierBucketIT extends TierCluster {
 
             client.topics().list().forEach(topic -> client.topics().delete(topic.name()));
             await("the sweep", PATIENCE, () -> client.tier().status().deletedTopics() == 0);
-            assertThat(keys(s3)).filteredOn(key -> !key.contains(".nodes/")).singleElement().asString().endsWith(".tier");
+            assertThat(keys(s3))
+                    .filteredOn(key -> !key.contains(".nodes/"))
+                    .singleElement()
+                    .asString()
+                    .endsWith(".tier");
         }
     }
 

@@ -252,7 +252,10 @@ class TierCopiesIT extends TierCluster {
             byte[] copied = Files.readAllBytes(home);
             String before = tokens(own);
             site.start(1);
-            await("the token of the original's next run", PATIENCE, () -> !tokens(own).equals(before));
+            await(
+                    "the token of the original's next run",
+                    PATIENCE,
+                    () -> !tokens(own).equals(before));
             site.stop(1);
 
             Files.write(home, copied);
@@ -300,7 +303,10 @@ class TierCopiesIT extends TierCluster {
 
         assertThat(execute(site, "tier adopt")).isZero();
 
-        await("the deletion", PATIENCE, () -> site.replicas(ofSite, 1, "orders").get(0).tier().garbageObjects() == 0);
+        await(
+                "the deletion",
+                PATIENCE,
+                () -> site.replicas(ofSite, 1, "orders").get(0).tier().garbageObjects() == 0);
         assertThat(objects(place)).doesNotContainAnyElementsOf(original);
         assertThat(ofSite.tier().status().awaitsAdoption()).isFalse();
         site.passed();

@@ -49,7 +49,8 @@ class TierFaultsIT extends TierCluster {
         List<Path> temporary = new ArrayList<>();
         for (String name : List.of("tier", "uploads")) {
             Path place = cluster.dataDirectory(1).resolve(name);
-            others.add(Files.createFile(Files.createDirectories(place.resolve("77/1/0")).resolve("5")));
+            others.add(Files.createFile(
+                    Files.createDirectories(place.resolve("77/1/0")).resolve("5")));
             others.add(Files.createFile(place.resolve("77.tier")));
             temporary.add(Files.createFile(place.resolve("123456")));
         }
@@ -183,7 +184,10 @@ class TierFaultsIT extends TierCluster {
             cluster.awaitCaughtUp(client, node, "renewed", List.of(200L), PATIENCE);
             cluster.awaitReady(node);
             Path home = cluster.dataDirectory(node).resolve("node-home");
-            await("another node to confirm the new one", PATIENCE, () -> home.toFile().length() > 2);
+            await(
+                    "another node to confirm the new one",
+                    PATIENCE,
+                    () -> home.toFile().length() > 2);
         }
 
         client.topics().trim(TopicPartition.of("renewed", 0), 200);

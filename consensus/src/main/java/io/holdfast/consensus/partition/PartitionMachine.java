@@ -299,7 +299,8 @@ final class PartitionMachine extends GroupMachine {
             log().ensureWritten(frame(id), CommandBytes.payload(command));
         }
         PartitionReply reply = state().apply(parsed, frame(id), log());
-        long erased = parsed.getComponentsCount() == 0 ? -1 : table(StreamTable.TYPE).takeErased();
+        long erased =
+                parsed.getComponentsCount() == 0 ? -1 : table(StreamTable.TYPE).takeErased();
         if (erased >= 0) {
             erasures.add(groupId(), new OffsetRange(erased, erased + 1));
         }
@@ -502,7 +503,8 @@ final class PartitionMachine extends GroupMachine {
                 .setLogFolder(folder)
                 .setRowsGeneration(received.rowsGeneration())
                 .build();
-        // The copy can be older than the other replica's rewrite, and the journal can have what this replica has never erased.
+        // The copy can be older than the other replica's rewrite, and the journal can have what this replica has never
+        // erased.
         if (StreamTable.TYPE
                 .loader()
                 .load(rows.of(StreamTable.TYPE, received.rowsGeneration()))

@@ -134,14 +134,15 @@ final class StreamLeader {
                 .within(HOLDER_PATIENCE)
                 .run(
                         () -> resources.metadata.refreshed().thenRunAsync(() -> checkNotHeld(offset), node.executor()),
-                        failure ->
-                                ERASE_RULE.equals(Errors.refusal(failure).facts().get(Refusal.STREAM_RULE)))
+                        failure -> ERASE_RULE.equals(
+                                Errors.refusal(failure).facts().get(Refusal.STREAM_RULE)))
                 .thenCompose(ok -> stream.propose(StreamCommand.newBuilder().setErased(offset)));
     }
 
     private void checkNotHeld(long offset) {
         resources.holders.obstacle(replica, Cause.STREAM, offset + 1).ifPresent(hold -> {
-            throw cannotErase("the record must stay on the disks for " + hold.holder().text());
+            throw cannotErase(
+                    "the record must stay on the disks for " + hold.holder().text());
         });
     }
 

@@ -60,7 +60,8 @@ public final class NodeHome {
 
     /** A damaged file names no home. */
     private void load() throws IOException {
-        List<String> lines = new String(Files.readAllBytes(file()), UTF_8).lines().toList();
+        List<String> lines =
+                new String(Files.readAllBytes(file()), UTF_8).lines().toList();
         if (lines.size() >= 2) {
             clusterId = lines.get(0);
             recorded = lines.get(1);

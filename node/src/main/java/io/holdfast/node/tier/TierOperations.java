@@ -234,7 +234,8 @@ final class TierOperations implements AutoCloseable {
         if (tier.hasStore()) {
             response.setStore(tier.store())
                     .setAwaitsAdoption(ownership.awaitsAdoption()
-                            || (ClusterIds.recoveries(id) > 0 && !tier.adoptedBy().equals(id)));
+                            || (ClusterIds.recoveries(id) > 0
+                                    && !tier.adoptedBy().equals(id)));
         }
         for (long topicId : tier.topics().keySet()) {
             TopicRow topic = image.topic(topicId);

@@ -25,7 +25,14 @@ public final class TierServices implements AutoCloseable {
     private final TierOperations operations;
 
     /** @param folder for objects on their way */
-    public TierServices(NodeContext node, TierStores stores, ObjectCache downloads, RecordHolders holders, NodeHome home, NodeRow self, Path folder)
+    public TierServices(
+            NodeContext node,
+            TierStores stores,
+            ObjectCache downloads,
+            RecordHolders holders,
+            NodeHome home,
+            NodeRow self,
+            Path folder)
             throws IOException {
         state = node.state();
         offloader = new Offloader(node, stores, holders, folder);

@@ -102,7 +102,8 @@ final class SpareFiles {
     /** Deletes the files whose entries must not stay any longer. */
     void expire(long nowMs) {
         for (Spare spare : ready) {
-            if (isErased(spare) || (spare.hasEntries() && Math.abs(nowMs - spare.droppedMs) >= settings.spareAgeMsMax())) {
+            if (isErased(spare)
+                    || (spare.hasEntries() && Math.abs(nowMs - spare.droppedMs) >= settings.spareAgeMsMax())) {
                 ready.remove(spare);
                 delete(spare.path);
             }

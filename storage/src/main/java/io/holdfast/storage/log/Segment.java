@@ -211,7 +211,9 @@ final class Segment implements Closeable {
     boolean isWasteful(long compactedTo) {
         long gone = removed().size();
         return gone > 0
-                && (isErasing || baseOffset < compactedTo || gone >= (double) (nextOffset - baseOffset) / WASTEFUL_PART);
+                && (isErasing
+                        || baseOffset < compactedTo
+                        || gone >= (double) (nextOffset - baseOffset) / WASTEFUL_PART);
     }
 
     /** Makes it {@link #isWasteful wasteful} if it has the bytes of a removed record of this range. */
