@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,6 +41,24 @@ class TierFaultsIT extends TierCluster {
         store = folder.resolve("store");
         assertThatThrownBy(() -> client.tier().set(store.toString(), "")).hasMessageContaining("there is no folder");
         client.tier().set(Files.createDirectory(store).toString(), "");
+    }
+
+    @Test
+    void shouldDeleteOnlyItsTemporaryFilesAtAStart() throws IOException {
+        List<Path> others = new ArrayList<>();
+        List<Path> temporary = new ArrayList<>();
+        for (String name : List.of("tier", "uploads")) {
+            Path place = cluster.dataDirectory(1).resolve(name);
+            others.add(Files.createFile(
+                    Files.createDirectories(place.resolve("77/1/0")).resolve("5")));
+            others.add(Files.createFile(place.resolve("77.tier")));
+            temporary.add(Files.createFile(place.resolve("123456")));
+        }
+
+        cluster.restart(1);
+
+        assertThat(others).allMatch(Files::exists);
+        assertThat(temporary).noneMatch(Files::exists);
     }
 
     @BeforeEach
@@ -153,6 +172,28 @@ class TierFaultsIT extends TierCluster {
         Files.write(missing, intact);
         await("the end of the reports", PATIENCE, () -> sum("holdfast_tier_damaged_objects") == 0);
         await("the records", PATIENCE, () -> numbers("damaged").equals(range(0, 300)));
+    }
+
+    @Test
+    void shouldStillDeleteObjectsWhenAllNodesAreReplacedOneByOne() {
+        fill("renewed", 200);
+        long id = client.topics().get("renewed").id();
+        for (int node = 1; node <= 3; node++) {
+            cluster.wipe(node);
+            cluster.start(node);
+            cluster.awaitCaughtUp(client, node, "renewed", List.of(200L), PATIENCE);
+            cluster.awaitReady(node);
+            Path home = cluster.dataDirectory(node).resolve("node-home");
+            await(
+                    "another node to confirm the new one",
+                    PATIENCE,
+                    () -> home.toFile().length() > 2);
+        }
+
+        client.topics().trim(TopicPartition.of("renewed", 0), 200);
+
+        await("the deletion", PATIENCE, () -> objects(id).isEmpty());
+        assertThat(client.tier().status().awaitsAdoption()).isFalse();
     }
 
     /** The last part is pulsar#15914. */

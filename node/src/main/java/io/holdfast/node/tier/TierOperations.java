@@ -17,6 +17,7 @@ import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.TierMetadataCommand;
 import io.holdfast.internal.v1.TierNodeServiceGrpc;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.config.DataDirectories;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
@@ -36,6 +37,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -51,6 +53,7 @@ final class TierOperations implements AutoCloseable {
             "A cluster of Holdfast keeps records here. Do not delete or change anything.\n".getBytes(UTF_8);
 
     private final NodeContext node;
+    private final TierOwnership ownership;
     private final Path folder;
 
     /** Has no queue, so a store that hangs takes only these threads. */
@@ -62,8 +65,9 @@ final class TierOperations implements AutoCloseable {
     }
 
     /** @param folder for temporary files */
-    TierOperations(NodeContext node, Path folder) {
+    TierOperations(NodeContext node, TierOwnership ownership, Path folder) {
         this.node = node;
+        this.ownership = ownership;
         this.folder = folder;
         node.api()
                 .add(ApiService.of(TierServiceGrpc.getServiceDescriptor())
@@ -74,6 +78,9 @@ final class TierOperations implements AutoCloseable {
         node.api()
                 .addInternal(ApiService.of(TierNodeServiceGrpc.getServiceDescriptor())
                         .unary(TierNodeServiceGrpc.getFindObjectMethod(), (context, request) -> find(request))
+                        .unary(
+                                TierNodeServiceGrpc.getConfirmHomeMethod(),
+                                (context, request) -> ownership.confirm(request))
                         .build());
     }
 
@@ -85,7 +92,12 @@ final class TierOperations implements AutoCloseable {
                     TierRules.check(TierRules.ofStore(image.tier(), wanted));
                     boolean isMoved = !image.tier().topics().isEmpty()
                             && !image.tier().store().equals(wanted);
-                    return use(wanted, store -> mark(context, store, wanted, isMoved));
+                    return use(wanted, store -> {
+                        mark(context, store, wanted, isMoved);
+                        if (!image.tier().store().getPlace().equals(wanted.getPlace())) {
+                            ownership.settle();
+                        }
+                    });
                 })
                 .thenCompose(
                         ok -> submit(context, TierMetadataCommand.newBuilder().setSetStore(wanted)))
@@ -175,6 +187,7 @@ final class TierOperations implements AutoCloseable {
         CompletableFuture<Void> done = new CompletableFuture<>();
         boolean isStarted = ThreadPools.tryExecute(checks, () -> {
             try (ObjectStore store = TierStores.open(wanted)) {
+                checkOutsideData(wanted);
                 use.run(store);
                 done.complete(null);
             } catch (IOException e) {
@@ -195,6 +208,23 @@ final class TierOperations implements AutoCloseable {
         return done;
     }
 
+    /** A place that has objects cannot change, so it stays permitted. */
+    private void checkOutsideData(TierStore wanted) throws IOException {
+        Tier tier = node.state().image().tier();
+        if (TierStores.isBucket(wanted)
+                || (!tier.topics().isEmpty() && tier.store().getPlace().equals(wanted.getPlace()))) {
+            return;
+        }
+        Path place = Path.of(wanted.getPlace());
+        Path own = DataDirectories.real(node.config().dataDirectory());
+        Path real = DataDirectories.real(place);
+        Optional<Path> data = own.startsWith(real) ? Optional.of(own) : DataDirectories.around(place);
+        if (data.isPresent()) {
+            throw Refusal.invalid("use a folder apart from the data directories: on node "
+                    + node.state().nodeId() + ", " + place + " overlaps the data directory " + data.get());
+        }
+    }
+
     private CompletableFuture<GetTierResponse> get(RequestContext context, GetTierRequest request) {
         MetadataImage image = node.state().image();
         Tier tier = image.tier();
@@ -203,8 +233,9 @@ final class TierOperations implements AutoCloseable {
                 GetTierResponse.newBuilder().setHeader(node.headers().header());
         if (tier.hasStore()) {
             response.setStore(tier.store())
-                    .setAwaitsAdoption(
-                            ClusterIds.recoveries(id) > 0 && !tier.adoptedBy().equals(id));
+                    .setAwaitsAdoption(ownership.awaitsAdoption()
+                            || (ClusterIds.recoveries(id) > 0
+                                    && !tier.adoptedBy().equals(id)));
         }
         for (long topicId : tier.topics().keySet()) {
             TopicRow topic = image.topic(topicId);
@@ -218,9 +249,14 @@ final class TierOperations implements AutoCloseable {
     }
 
     private CompletableFuture<AdoptTierResponse> adopt(RequestContext context, AdoptTierRequest request) {
-        return submit(
+        return node.metadata()
+                .current(context.left())
+                .thenCompose(image -> image.tier().hasStore()
+                        ? use(image.tier().store(), ownership::adopt)
+                        : CompletableFuture.completedFuture(null))
+                .thenCompose(ok -> submit(
                         context,
-                        TierMetadataCommand.newBuilder().setAdopt(node.state().clusterId()))
+                        TierMetadataCommand.newBuilder().setAdopt(node.state().clusterId())))
                 .thenApply(ok -> AdoptTierResponse.newBuilder()
                         .setHeader(node.headers().header())
                         .build());
