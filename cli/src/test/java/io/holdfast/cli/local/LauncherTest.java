@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,6 +35,7 @@ class LauncherTest {
                 for argument; do echo "$argument"; done >"$SEEN/arguments"
                 for n in 0 1 2; do cp -P /proc/$$/fd/$n "$SEEN/$n"; done
                 echo "${LC_ALL:-}" >"$SEEN/locale"
+                mkdir "$SEEN/folder"
                 """);
         assertThat(java.toFile().setExecutable(true)).isTrue();
     }
@@ -51,7 +53,7 @@ class LauncherTest {
 
     private Process start(String arguments, Map<String, String> environment, Path seen) throws IOException {
         ProcessBuilder shell = new ProcessBuilder(
-                        "sh", "-c", "exec sh " + home.getFileName() + "/holdfast " + arguments)
+                        "sh", "-c", "umask 022; exec sh " + home.getFileName() + "/holdfast " + arguments)
                 .directory(home.getParent().toFile());
         shell.environment().keySet().removeIf(name -> name.contains("JAVA_"));
         shell.environment().putAll(environment);
@@ -69,6 +71,16 @@ class LauncherTest {
                 .contains("Java 25 or newer is needed", "is " + major, "set JAVA_HOME");
         assertThat(launcher.waitFor()).isOne();
         assertThat(home.resolve("arguments")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"server", "backup create folder", "certificate create"})
+    void shouldLetJavaCreateFilesAndFoldersOnlyForTheirOwner(String command) throws Exception {
+        Path seen = launch(command, Map.of("MIB", "2048"));
+
+        assertThat(List.of("arguments", "folder"))
+                .map(name -> PosixFilePermissions.toString(Files.getPosixFilePermissions(seen.resolve(name))))
+                .containsExactly("rw-------", "rwx------");
     }
 
     @Test
