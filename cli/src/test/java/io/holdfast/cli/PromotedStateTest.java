@@ -10,9 +10,11 @@ import io.holdfast.client.CancelResult;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.ExchangeAdmin;
 import io.holdfast.client.ExchangeMessage;
+import io.holdfast.client.ExportedPage;
 import io.holdfast.client.GroupSnapshot;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.MessageIdBackups;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.Position;
 import io.holdfast.client.PreparedRecord;
@@ -44,6 +46,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -162,6 +165,18 @@ class PromotedStateTest {
                                 .withDeliverAt(time))
                         .join()
                         .scheduleId();
+            }
+        }
+
+        /** Sends a record with each id, and returns the ids that the topic "once" has stored. */
+        List<String> sendOnce(String... ids) {
+            try (Producer producer = client.newProducer()) {
+                return Stream.of(ids)
+                        .filter(id -> !producer.send(
+                                        ProducerRecord.of("once", null, new byte[1]).withMessageId(id))
+                                .join()
+                                .duplicate())
+                        .toList();
             }
         }
 
@@ -336,6 +351,52 @@ class PromotedStateTest {
         standby.run("produce ticks --input json " + saved);
         main.mirror(standby, "ticks", () -> main.scheduled().size() == 4);
         assertThat(main.scheduled()).containsExactly("tick.copied", "tick.new", "tick.missed", "tick.last");
+    }
+
+    @Test
+    void shouldKnowTheMessageIdsOfDeletedRecordsAfterAPlannedPromotion() throws Exception {
+        main.run("topic create once --dedup-window 1h");
+        main.sendOnce("deleted", "kept");
+        main.client.topics().trim(TopicPartition.of("once", 0), 1);
+
+        standby.takeOver(main, "once");
+
+        assertThat(standby.sendOnce("deleted", "kept", "new")).containsExactly("new");
+    }
+
+    @Test
+    void shouldKnowOnlyTheMessageIdsOfCopiedRecordsAfterAForcedPromotionAndTheWayBack(@TempDir Path folder)
+            throws Exception {
+        main.run("topic create once --dedup-window 1h");
+        main.sendOnce("copied");
+        standby.mirror(main, "once", () -> standby.end("once") == 1);
+        main.sendOnce("missed", "lost");
+
+        standby.run("mirror promote once --force");
+        assertThat(standby.sendOnce("copied", "missed")).containsExactly("missed");
+
+        main.run("mirror demote once --save " + folder.resolve("saved") + " --from " + standby.node.address());
+        main.mirror(standby, "once", () -> main.end("once") == standby.end("once"));
+        main.takeOver(standby, "once");
+        assertThat(main.sendOnce("copied", "missed", "lost")).containsExactly("lost");
+    }
+
+    @Test
+    void shouldTakeNoMessageIdWhoseRecordAMirrorHasNotReached() throws Exception {
+        main.run("topic create once --dedup-window 1h");
+        main.sendOnce("copied");
+        standby.mirror(main, "once", () -> standby.end("once") == 1);
+        main.sendOnce("missed");
+        main.client.topics().trim(TopicPartition.of("once", 0), 2);
+        MessageIdBackups ids = standby.client.mirrors().messageIds();
+        MirrorStatus mirror = standby.client.mirrors().describe("once").status();
+        assertThatThrownBy(() -> ids.copy(mirror, 0, new byte[] {-1})).hasMessageContaining("not valid");
+
+        ExportedPage page = main.client.mirrors().messageIds().export(main.client.topics().get("once"), 0, "");
+        ids.copy(mirror, 0, page.items().getFirst());
+        standby.run("mirror promote once --force");
+
+        assertThat(standby.sendOnce("copied", "missed")).containsExactly("missed");
     }
 
     @Test

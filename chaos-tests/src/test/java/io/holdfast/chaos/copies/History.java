@@ -24,7 +24,7 @@ final class History {
     private int steps;
 
     History(Way way, long seed, Site source) {
-        parts = Part.all().stream().filter(part -> part.isKeptBy(way)).toList();
+        parts = Part.all();
         byWeight = parts.stream()
                 .flatMap(part -> Collections.nCopies(part.weight(), part).stream())
                 .toList();

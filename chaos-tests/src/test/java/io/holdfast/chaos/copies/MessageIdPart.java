@@ -25,12 +25,6 @@ final class MessageIdPart implements Part {
         return 2;
     }
 
-    /** The manual says that backups and mirrors lack them. */
-    @Override
-    public boolean isKeptBy(Way way) {
-        return way == Way.RECOVERY;
-    }
-
     @Override
     public void change(Step step) {
         if (ids.isEmpty()) {

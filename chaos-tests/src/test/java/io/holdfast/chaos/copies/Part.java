@@ -20,11 +20,6 @@ interface Part {
     /** Ends the work that clients have begun. */
     default void finish() {}
 
-    /** Whether the manual promises these components for such a copy. */
-    default boolean isKeptBy(Way way) {
-        return true;
-    }
-
     /** Does to a mirror what the manual leaves to its operator. */
     default void tidy(Site source, Site mirror) {}
 

@@ -205,6 +205,11 @@ final class BackupFolder {
         return new ItemFile(store, BACKUPS + id + ".gaps");
     }
 
+    /** @param partition a key of {@link Snapshot#messageIds} */
+    ItemFile messageIds(String id, String partition) {
+        return new ItemFile(store, BACKUPS + id + "." + partition + ".ids");
+    }
+
     ItemFile retained(String id) {
         return new ItemFile(store, BACKUPS + id + ".retained");
     }

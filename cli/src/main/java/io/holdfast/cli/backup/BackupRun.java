@@ -173,6 +173,9 @@ final class BackupRun {
         List<GroupSnapshotPart> groupSnapshots = GroupSnapshotPart.read(client);
         ItemsPart sessions = folder.sessions(id).write(client.backups()::exportSessions, hold);
         ItemsPart gaps = new GapFile(client, folder).write(id, hold);
+        Map<String, ItemsPart> messageIds = source instanceof SurvivorCut // the partitions may have no leaders
+                ? Map.of()
+                : new MessageIdFiles(folder).write(client, id, hold);
         Map<String, ScheduledPart> scheduled = new LinkedHashMap<>();
         Declarations routesBefore = routes();
         BackupCut taken = source.take((topic, records) -> {
@@ -220,6 +223,7 @@ final class BackupRun {
                 sessions,
                 retained,
                 gaps,
+                messageIds,
                 users,
                 partial,
                 finished,

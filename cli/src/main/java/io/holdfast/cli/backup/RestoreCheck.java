@@ -60,6 +60,7 @@ final class RestoreCheck {
         for (TopicPart topic : choice.parts()) {
             attempt(where, () -> SavedTopic.settings(topic));
             attempt(where, () -> folder.scheduled(backup.id(), topic.name()).check(backup));
+            attempt(where, () -> new MessageIdFiles(folder).check(backup, topic));
             choice.sourcesOf(topic).forEach(source -> findFiles(where, source.topic()));
         }
     }

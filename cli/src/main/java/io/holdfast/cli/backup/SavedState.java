@@ -59,6 +59,11 @@ record SavedState(
     }
 
     @Override
+    public Stream<byte[]> messageIds(Topic topic, int partition) {
+        return new MessageIdFiles(folder).read(choice.records(), topic.id(), partition);
+    }
+
+    @Override
     public Stream<ScheduledRecord> scheduled(MirroredTopic topic) {
         return topics.values().stream()
                 .filter(one -> one.part().topicId() == topic.status().topic().id())

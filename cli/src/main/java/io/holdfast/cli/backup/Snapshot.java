@@ -21,6 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param projects entries of Google Pub/Sub, by TOPIC or TOPIC/GROUP; null if there are none
  * @param sessions of MQTT; null if there are none
  * @param retained messages of MQTT; null if there are none
+ * @param messageIds by TOPICID-PARTITION, see {@link MessageIdFiles}; null or empty if there are none
  * @param users and roles, with their permissions; null if the backup has none
  * @param partial whether the backup has only what its user may see; false in backups of version 0.1, which did not check
  * @param cut null unless the cluster has taken the cut; see {@link AtomicCut}
@@ -47,6 +48,10 @@ record Snapshot(
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ItemsPart retained,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ItemsPart gaps,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
+        Map<String, ItemsPart> messageIds,
+
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ItemsPart users,
 
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean partial,

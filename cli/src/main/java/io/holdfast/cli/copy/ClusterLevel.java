@@ -5,6 +5,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.WriteOutcome;
 import io.holdfast.consensus.metadata.FeatureLevel;
+import java.util.OptionalInt;
 
 /** Refuses a cluster of older nodes, which cannot give or take all parts of a copy. */
 public final class ClusterLevel {
@@ -12,12 +13,21 @@ public final class ClusterLevel {
 
     /** The restore of a topic does not need the permission to describe the cluster. Without it, the level is not checked. */
     public static void checkServed(HoldfastClient client) {
+        of(client).ifPresent(level -> check(level, FeatureLevel.SERVED));
+    }
+
+    static boolean isKnownBelow(HoldfastClient client, int level) {
+        return of(client).orElse(level) < level;
+    }
+
+    private static OptionalInt of(HoldfastClient client) {
         try {
-            check(client.cluster().describe().featureLevel(), FeatureLevel.SERVED);
+            return OptionalInt.of(client.cluster().describe().featureLevel());
         } catch (HoldfastException e) {
             if (e.reason() != ErrorReason.PERMISSION_DENIED) {
                 throw e;
             }
+            return OptionalInt.empty();
         }
     }
 

@@ -23,6 +23,9 @@ public interface Original {
     /** The last numbers of producers, by partition. A cluster leaves out the partitions that do not answer. */
     Map<Integer, byte[]> numbers(Topic topic);
 
+    /** See {@link Pages#messageIds}. The caller closes the stream. */
+    Stream<byte[]> messageIds(Topic topic, int partition);
+
     /** With the prepared ones, in {@link ScheduleCopy#ORDER}. */
     Stream<ScheduledRecord> scheduled(MirroredTopic topic);
 

@@ -9,6 +9,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.holdfast.client.ExportedPage;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.MessageIdBackups;
 import io.holdfast.client.PreparedPage;
 import io.holdfast.client.PreparedRecord;
 import io.holdfast.client.ScheduledPage;
@@ -58,6 +59,13 @@ public final class Pages {
                         ScheduledPage::records,
                         afterRead)
                 .filter(one -> one.id().endsWith("-" + topic.id()));
+    }
+
+    /** See {@link MessageIdBackups}. */
+    public static Stream<byte[]> messageIds(HoldfastClient cluster, Topic topic, int partition) {
+        return MessageIdBackups.canHaveIds(topic)
+                ? of(page -> cluster.mirrors().messageIds().export(topic, partition, page))
+                : Stream.empty();
     }
 
     public static Stream<PreparedRecord> prepared(HoldfastClient cluster, Topic topic) {

@@ -1,5 +1,7 @@
 package io.holdfast.cli.copy;
 
+import io.holdfast.client.HoldfastClient;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
@@ -14,6 +16,8 @@ public enum Part {
     NUMBERS("last numbers of producers"),
     /** Also the prepared ones. */
     SCHEDULED("scheduled records"),
+    /** Only those that the copied records lack. After the scheduled records, because an id must not be known without its record. */
+    MESSAGE_IDS("message ids of deleted records"),
     /** Before the sessions, which can have one in flight. */
     RETAINED("retained messages"),
     SESSIONS("sessions"),
@@ -27,14 +31,17 @@ public enum Part {
     /** Last, so that clients can log in only when the rest is there. */
     USERS("users and permissions");
 
-    /** What no copy has. */
-    public static final String NEVER_COPIED =
-            "the sequences of producers, message ids, leases, counts of failures, temporary queues, and wills";
-
     private final String text;
 
     Part(String text) {
         this.text = text;
+    }
+
+    /** What no copy in this cluster has. */
+    public static String neverCopiedTo(HoldfastClient target) {
+        return "the sequences of producers, "
+                + (ClusterLevel.isKnownBelow(target, FeatureLevel.SIXTH) ? "message ids, " : "")
+                + "leases, counts of failures, temporary queues, and wills";
     }
 
     public static String text(Collection<Part> parts) {

@@ -81,6 +81,7 @@ public final class StateCopy {
             case FORMER_SUBJECTS -> forEachTopic(part, this::copyFormerSubjects);
             case NUMBERS -> forEachTopic(part, this::copyNumbers);
             case SCHEDULED -> forEachTopic(part, topic -> ScheduleCopy.run(client, original, topic));
+            case MESSAGE_IDS -> forEachTopic(part, this::copyMessageIds);
             case RETAINED -> once(part, () -> written.put(part, sessions.retained()));
             case SESSIONS -> once(part, () -> written.put(part, sessions.sessions()));
             case QUEUE_GROUPS -> forEachTopic(part, topic -> new QueueCopy(client, topic).run(failures));
@@ -168,6 +169,20 @@ public final class StateCopy {
                 client.mirrors().copyNumbers(topic.to().status(), p, ofPartition);
             } else if (original.isLive() && topic.isPromoting()) {
                 failures.add(topic.name(), "the " + Part.NUMBERS, "partition " + p + " does not answer at the source");
+            }
+        }
+    }
+
+    private void copyMessageIds(CopiedTopic topic) {
+        if (failures.concern(topic.name())) { // scheduled records may be missing
+            return;
+        }
+        for (int p = 0; p < topic.from().partitions().size(); p++) {
+            int partition = p;
+            if (topic.isPromoting() || topic.fits(p)) {
+                try (Stream<byte[]> pages = original.messageIds(topic.from().status().topic(), p)) {
+                    pages.forEach(ids -> client.mirrors().messageIds().copy(topic.to().status(), partition, ids));
+                }
             }
         }
     }

@@ -32,7 +32,7 @@ record ForcedPromotion(HoldfastClient client, long skip, boolean isPlan) {
         if (!isPlan) {
             UserChoice.detach(client);
         }
-        Output.error("left out: " + Part.NEVER_COPIED + ", and " + Part.UNRELAYED);
+        Output.error("left out: " + Part.neverCopiedTo(client) + ", and " + Part.UNRELAYED);
         Output.error(
                 Part.text(SlowCopy.PARTS)
                         + " are those of the mirror's last pass over them, about 30 s before its end."

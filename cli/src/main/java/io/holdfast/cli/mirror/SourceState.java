@@ -74,7 +74,7 @@ record SourceState(
                     "left out: users and permissions, the state of producers, and the positions of share groups");
         }
         List<String> lines = new ArrayList<>(
-                List.of("left out: " + (userChoice == UserChoice.NONE ? Part.USERS + ", " : "") + Part.NEVER_COPIED));
+                List.of("left out: " + (userChoice == UserChoice.NONE ? Part.USERS + ", " : "") + Part.neverCopiedTo(target)));
         if (!choice.isWhole()) {
             lines.add(
                     "left out: the retained messages and sessions of MQTT, and the namespaces and consumer groups that use none of the topics. They come only with the pattern '*'");
@@ -101,6 +101,11 @@ record SourceState(
     @Override
     public Map<Integer, byte[]> numbers(Topic topic) {
         return cluster().mirrors().numbers(topic);
+    }
+
+    @Override
+    public Stream<byte[]> messageIds(Topic topic, int partition) {
+        return Pages.messageIds(cluster(), topic, partition);
     }
 
     @Override

@@ -99,7 +99,7 @@ record Verification(Sides sides, Duration patience) {
                         .compare(source.exchanges(), target.exchanges(), found);
             case OFFSETS -> () -> compareOffsets(topics, found);
             case USERS -> () -> compareUsers(source, found);
-            case NUMBERS -> () -> {}; // each cluster forgets idle producers by itself
+            case NUMBERS, MESSAGE_IDS -> () -> {}; // each cluster forgets them by itself
             case GAPS -> () -> {}; // the comparison of the records finds them
             case FORMER_SUBJECTS, UNRELAYED -> () -> {}; // they serve the relay, which uses them up after the promotion
         };

@@ -6,6 +6,7 @@ import io.holdfast.internal.v1.MessageIdRow;
 import io.holdfast.storage.state.StateTables.Update;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,11 @@ final class DedupRows {
     private static final byte BY_NUMBER = 0;
     private static final byte BY_HASH = 1;
 
+    private static final int DELETED_PER_UPDATE = 1_000;
+
     private final ComponentRows rows;
+    /** No row has a lower number. A scan from 0 would have to step over all that were just deleted. */
+    private long firstNumber;
 
     DedupRows(ComponentRows rows) {
         this.rows = rows;
@@ -93,19 +98,24 @@ final class DedupRows {
         rows.writeAhead(update);
     }
 
-    /** Deletes all rows below this number. A crash may bring them back. */
-    void deleteBelow(long floor) throws IOException {
+    /** Deletes the rows below this number, oldest first, until it has deleted about {@code idsMax} ids. A crash may bring them back. */
+    void deleteBelow(long floor, long idsMax) throws IOException {
+        for (long left = idsMax; left > 0 && firstNumber < floor; left -= DELETED_PER_UPDATE) {
+            List<KnownId> oldest = new ArrayList<>();
+            scan(firstNumber, known -> known.number() < floor && oldest.add(known) && oldest.size() < DELETED_PER_UPDATE);
+            delete(oldest);
+            firstNumber = oldest.size() < DELETED_PER_UPDATE ? floor : oldest.getLast().number() + 1;
+        }
+    }
+
+    private void delete(List<KnownId> ids) throws IOException {
         Update update = new Update();
-        scan(0, known -> {
-            if (known.number() >= floor) {
-                return false;
-            }
+        for (KnownId known : ids) {
             rows.delete(update, byNumber(known.number()));
             if (newest(known.id()) == known.number()) {
                 rows.delete(update, byHash(known.id()));
             }
-            return true;
-        });
+        }
         rows.writeAhead(update);
     }
 

@@ -18,7 +18,7 @@ public record KnownId(
         long appendMs,
         long offset,
         @Nullable Long dueMs) {
-    MessageIdRow.Builder toRow() {
+    public MessageIdRow.Builder toRow() {
         ByteBuffer hash = ByteBuffer.allocate(MessageId.BYTES);
         id.write(hash);
         MessageIdRow.Builder row = MessageIdRow.newBuilder()
@@ -29,7 +29,7 @@ public record KnownId(
         return dueMs == null ? row : row.setDueMs(dueMs);
     }
 
-    static KnownId of(MessageIdRow row) {
+    public static KnownId of(MessageIdRow row) {
         return new KnownId(
                 row.getNumber(),
                 MessageId.read(row.getHash().asReadOnlyByteBuffer()),

@@ -13,6 +13,9 @@
  * <p>Each entry that adds ids also moves a lower limit, below which ids are unknown. So replicas forget ids at the same entry. The command
  * contains the window, because the topic's settings belong to another Raft group.
  *
+ * <p>Only its window limits the table. Each step that reads or deletes many rows works in parts of a fixed size, so the heap does not
+ * depend on the number of ids.
+ *
  * <p>The leader appends a batch whole if it can contain no duplicate, and otherwise record by record. Each replica checks again.
  */
 @NullMarked

@@ -78,8 +78,11 @@ final class BatchApplier {
      * @param endOfLog the offset that the batch gets if it is appended to the log
      */
     BatchReply admit(BatchHeader batch, List<IncomingRecord> records, long endOfLog, long nowMs) throws IOException {
+        if (batch.getKeepsAllIds()) {
+            dedup.keepAll();
+        }
         if (batch.getScheduled().hasCopied()) {
-            return admitCopy(batch.getScheduled());
+            return admitCopy(batch, nowMs);
         }
         if (mirror.get().getReadOnly()) {
             return refused(BatchResult.BATCH_RESULT_READ_ONLY, 0);
@@ -241,13 +244,21 @@ final class BatchApplier {
         }
     }
 
-    private BatchReply admitCopy(ScheduledBatch record) throws IOException {
+    private BatchReply admitCopy(BatchHeader batch, long nowMs) throws IOException {
+        ScheduledBatch record = batch.getScheduled();
         if (record.getCopied().getMirrorEpoch() < mirror.get().getEpoch()) {
             return refused(BatchResult.BATCH_RESULT_READ_ONLY, 0);
         }
         SchedulePosition position =
                 new SchedulePosition(record.getDueMs(), record.getCopied().getNumber());
         schedule.copy(position, record.getBatch());
+        if (batch.hasMessageIds()) {
+            windowMs = Math.max(windowMs, batch.getMessageIds().getWindowMs());
+            dedup.copy(
+                    CopiedIds.of(record.getBatch().asReadOnlyByteBuffer(), nowMs, position.number(), position.dueMs()),
+                    nowMs,
+                    windowMs);
+        }
         return scheduled(position);
     }
 

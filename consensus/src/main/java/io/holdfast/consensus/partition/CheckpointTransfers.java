@@ -37,7 +37,7 @@ final class CheckpointTransfers {
     private static final int CHUNK_BYTES = 1 << 20;
     private static final int CHUNK_ROWS = 10_000;
 
-    /** A longer transfer does not hold back checkpoints any more. */
+    /** A transfer whose files take longer does not hold back checkpoints any more. Its rows do not count, because each transfer has all. */
     static final long SHORT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     /** After this time, a transfer is tried again, because the damaged records may have been trimmed. */
@@ -87,6 +87,7 @@ final class CheckpointTransfers {
         private final FetchCheckpointRequest request;
         private final StoredCheckpoint stored;
         private final long beganNanos = nanoTime.getAsLong();
+        private boolean hasSentFilesInTime;
         private boolean isComplete;
         private boolean isOvertaken;
 
@@ -97,7 +98,11 @@ final class CheckpointTransfers {
 
         /** Whether the Raft log must keep the entries after this checkpoint. */
         private synchronized boolean needsLog() {
-            return !isOvertaken && (isComplete || nanoTime.getAsLong() - beganNanos <= SHORT_NANOS_MAX);
+            return !isOvertaken && (hasSentFilesInTime || nanoTime.getAsLong() - beganNanos <= SHORT_NANOS_MAX);
+        }
+
+        private synchronized void sentFiles() {
+            hasSentFilesInTime = needsLog();
         }
 
         private synchronized void overtake() {
@@ -142,6 +147,7 @@ final class CheckpointTransfers {
                     }
                 }
             }
+            sentFiles();
             sendRows(to);
             to.accept(FetchCheckpointResponse.newBuilder()
                     .setEnd(CheckpointEnd.newBuilder().setOutdated(!complete()))

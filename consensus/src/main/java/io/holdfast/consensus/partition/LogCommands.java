@@ -5,6 +5,7 @@ import io.holdfast.consensus.proposal.RestoredBatches;
 import io.holdfast.internal.v1.MirrorCopy;
 import io.holdfast.internal.v1.MirrorDiscard;
 import io.holdfast.internal.v1.MirrorFence;
+import io.holdfast.internal.v1.MirrorIds;
 import io.holdfast.internal.v1.MirrorNumbers;
 import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.PartitionReply;
@@ -135,5 +136,9 @@ public final class LogCommands {
 
     public CompletableFuture<?> copy(MirrorNumbers numbers) {
         return propose(entry -> entry.setMirrorNumbers(numbers));
+    }
+
+    public CompletableFuture<?> copy(MirrorIds ids) {
+        return propose(entry -> entry.setMirrorIds(ids));
     }
 }

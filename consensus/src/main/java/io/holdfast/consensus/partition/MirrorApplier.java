@@ -1,6 +1,7 @@
 package io.holdfast.consensus.partition;
 
 import io.holdfast.consensus.dedup.DedupTable;
+import io.holdfast.consensus.dedup.KnownId;
 import io.holdfast.consensus.producer.ProducerTable;
 import io.holdfast.consensus.relay.RelayTable;
 import io.holdfast.consensus.tier.TierTable;
@@ -10,6 +11,7 @@ import io.holdfast.internal.v1.BatchResult;
 import io.holdfast.internal.v1.MirrorCopy;
 import io.holdfast.internal.v1.MirrorDiscard;
 import io.holdfast.internal.v1.MirrorFence;
+import io.holdfast.internal.v1.MirrorIds;
 import io.holdfast.internal.v1.MirrorNumbers;
 import io.holdfast.internal.v1.MirrorState;
 import io.holdfast.internal.v1.PartitionReply;
@@ -18,6 +20,7 @@ import io.holdfast.storage.log.FrameId;
 import io.holdfast.storage.log.OffsetRange;
 import io.holdfast.storage.log.PartitionLog;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -91,7 +94,11 @@ final class MirrorApplier {
         }
         follow(copy.getEpoch(), log, nowMs);
         if (append.getBatchesCount() > 0) {
-            log.apply(id, 0, accept(append.getBatchesList(), log.nextOffset(), reply));
+            List<AcceptedBatch> accepted = accept(append.getBatchesList(), log.nextOffset(), reply);
+            if (copy.getIdsWindowMs() > 0) {
+                learnIds(PartitionState.payload(id, append, log), accepted, log.nextOffset(), copy.getIdsWindowMs());
+            }
+            log.apply(id, 0, accepted);
         }
         if (copy.getNextOffset() - log.nextOffset() < STORED_GAP_MIN) {
             log.skip(log.nextOffset(), copy.getNextOffset());
@@ -133,6 +140,19 @@ final class MirrorApplier {
         return accepted;
     }
 
+    /** The entry has no room for the hashes of all its records, so each replica computes them. */
+    private void learnIds(ByteBuffer payload, List<AcceptedBatch> batches, long end, long windowMs) throws IOException {
+        DedupTable ids = partition.table(DedupTable.TYPE);
+        long offset = end;
+        for (AcceptedBatch batch : batches) {
+            offset += batch.gapBefore();
+            ByteBuffer bytes = payload.slice(payload.position() + batch.positionInPayload(), batch.batchBytes());
+            ids.copy(CopiedIds.of(bytes, batch.laterMs(), offset, null), state.getAppendMs(), windowMs);
+            offset += batch.recordCount();
+        }
+        ids.flush(state.getAppendMs(), windowMs);
+    }
+
     private void startAt(long start, PartitionLog log) throws IOException {
         long end = log.nextOffset();
         if (start > end && end > 0) {
@@ -150,6 +170,14 @@ final class MirrorApplier {
             if (!isReadOnly()) {
                 forgetUnsafeNumbers();
             }
+        }
+    }
+
+    void copy(MirrorIds copy, long nowMs) throws IOException {
+        if (copy.getEpoch() >= state.getEpoch()) {
+            DedupTable ids = partition.table(DedupTable.TYPE);
+            ids.copy(copy.getIdsList().stream().map(KnownId::of).toList(), nowMs, copy.getWindowMs());
+            ids.flush(nowMs, copy.getWindowMs());
         }
     }
 
@@ -173,7 +201,7 @@ final class MirrorApplier {
             log.remove(List.of(range));
             partition.table(TierTable.TYPE).cancelIntent(nowMs);
             partition.countAsSkipped(range.from(), range.until());
-            partition.table(DedupTable.TYPE).forgetAll(); // or a record that is sent again would count as stored
+            partition.table(DedupTable.TYPE).discard(range.from()); // or a record sent again would count as stored
             partition.table(ProducerTable.TYPE).forgetNumbers(number -> number.getEndOffset() > range.from());
         }
     }

@@ -28,6 +28,7 @@ import io.holdfast.internal.v1.BatchResult;
 import io.holdfast.internal.v1.CompactionState;
 import io.holdfast.internal.v1.ComponentCommand;
 import io.holdfast.internal.v1.EndTransactionsCommand;
+import io.holdfast.internal.v1.MirrorCopy;
 import io.holdfast.internal.v1.MirrorState;
 import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.PartitionCheckpoint;
@@ -165,7 +166,8 @@ final class PartitionState {
 
     /** Whether the command only appends records and changes queue groups, and needs no rows from disk. */
     boolean isQuick(PartitionCommand command) {
-        if (command.getAppend().getMirror().getStartOffset() > 0 || stream.concerns(command.getAppend())) {
+        MirrorCopy copy = command.getAppend().getMirror();
+        if (copy.getStartOffset() > 0 || copy.getIdsWindowMs() > 0 || stream.concerns(command.getAppend())) {
             return false;
         }
         if (!command.hasAppend() && command.getCommandCase() != PartitionCommand.CommandCase.COMMAND_NOT_SET) {
@@ -204,7 +206,7 @@ final class PartitionState {
             case MIRROR_FENCE -> mirror.fence(command.getMirrorFence(), log, nowMs);
             case MIRROR_DISCARD -> mirror.discard(command.getMirrorDiscard(), log, nowMs);
             case MIRROR_NUMBERS -> mirror.copy(command.getMirrorNumbers(), nowMs);
-
+            case MIRROR_IDS -> mirror.copy(command.getMirrorIds(), nowMs);
             case TIER -> offload(command.getTier(), log);
             case COMPACT -> {
                 log.remove(Compactions.removed(command.getCompact()));

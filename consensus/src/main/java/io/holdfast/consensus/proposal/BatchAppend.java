@@ -53,6 +53,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         private @Nullable Long expectedOffset;
         private @Nullable Long dueMs;
         private @Nullable Ids ids;
+        private boolean keepsAllIds;
         private @Nullable Long keysVersion;
         private @Nullable Redriven redriven;
         private @Nullable TransactionStamp transaction;
@@ -76,6 +77,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
             copy.expectedOffset = expectedOffset;
             copy.dueMs = dueMs;
             copy.ids = ids;
+            copy.keepsAllIds = keepsAllIds;
             copy.keysVersion = keysVersion;
             copy.redriven = redriven;
             copy.transaction = transaction;
@@ -140,6 +142,11 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
         /** Message ids, one for each record; null to store duplicates. */
         public Terms withIds(@Nullable Ids messageIds) {
             return with(copy -> copy.ids = messageIds);
+        }
+
+        /** The partition remembers any number of message ids from this batch on. Needs feature level 6. */
+        public Terms keepingAllIds() {
+            return with(copy -> copy.keepsAllIds = true);
         }
 
         /** The version of the topic's keys that was used to choose the partition; null if no key was used. */
@@ -291,6 +298,7 @@ public record BatchAppend(ByteBuffer bytes, @Nullable Sequence sequence, Terms t
                 .setCrc(batch.crc())
                 .setMaxTimestampMs(batch.maxTimestampMs())
                 .setSkipLive(terms.skipsLive)
+                .setKeepsAllIds(terms.keepsAllIds)
                 .setRelay(terms.relay != null);
         if (terms.relay != null && terms.relay.getSerializedSize() > 0) {
             header.setRelayTerms(terms.relay);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three replicas that get to know message ids, on real tables, against a list of all that ever were: with windows that
- * change, a bound on how many are known, checkpoints that delete, restarts from them, and copies that may break off.
+ * change, a bound on how many are known that ends at some entry, checkpoints that delete, restarts from them, and copies that may break off.
  * Replicas that differed in what they know would store different records.
  */
 class DedupSimulationTest {
@@ -30,12 +30,13 @@ class DedupSimulationTest {
     Path folder;
 
     /** Ids that come, and, for each, where a record with it was; null for nowhere. */
-    private record Entry(List<MessageId> ids, long nowMs, long windowMs, List<@Nullable KnownId> answers) {}
+    private record Entry(List<MessageId> ids, long nowMs, long windowMs, boolean keepsAll, List<@Nullable KnownId> answers) {}
 
     /** The list of all that ever were. */
     private static final class Model {
         private final boolean longWindows;
         private final List<KnownId> all = new ArrayList<>();
+        private boolean keepsAll;
         private int floor;
         private long offset;
 
@@ -50,6 +51,8 @@ class DedupSimulationTest {
             List<MessageId> ids = new ArrayList<>();
             List<@Nullable KnownId> answers = new ArrayList<>();
             int before = all.size();
+            boolean endsBound = random.nextInt(STEPS) == 0;
+            keepsAll |= endsBound;
             for (int i = random.nextInt(5); i >= 0; i--) {
                 MessageId id = random.nextInt(10) == 0 ? MessageId.NONE : new MessageId(1, random.nextInt(30));
                 KnownId found = id.isNone() ? null : find(id, nowMs, window);
@@ -63,12 +66,12 @@ class DedupSimulationTest {
                 }
             }
             if (all.size() > before) {
-                floor = Math.max(floor, all.size() - KNOWN_MAX);
+                floor = keepsAll ? floor : Math.max(floor, all.size() - KNOWN_MAX);
                 while (floor < all.size() && nowMs - all.get(floor).appendMs() >= window) {
                     floor++;
                 }
             }
-            return new Entry(ids, nowMs, window, answers);
+            return new Entry(ids, nowMs, window, endsBound, answers);
         }
 
         private @Nullable KnownId find(MessageId id, long nowMs, long window) {
@@ -97,6 +100,9 @@ class DedupSimulationTest {
 
         void apply(Entry entry, String context) throws IOException {
             List<@Nullable KnownId> answers = new ArrayList<>();
+            if (entry.keepsAll) {
+                table().keepAll();
+            }
             for (MessageId id : entry.ids) {
                 KnownId found = table().find(id, entry.nowMs, entry.windowMs);
                 answers.add(found);

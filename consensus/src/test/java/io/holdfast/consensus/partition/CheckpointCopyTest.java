@@ -176,6 +176,19 @@ class CheckpointCopyTest {
         assertEqualLogs();
     }
 
+    /** The next transfer would have all rows again, and take as long. */
+    @Test
+    void shouldEndACopyWhoseRowsTakeLong() throws Exception {
+        write(5);
+
+        boolean isOutdated = transfer(part -> {
+            nowNanos += part.hasRows() ? 2 * CheckpointTransfers.SHORT_NANOS_MAX : 0;
+            assertThat(isIdle()).isFalse();
+        });
+
+        assertThat(isOutdated).isFalse();
+    }
+
     @Test
     void shouldCopyWhatHasChangedIfTheSenderCannotWait() throws Exception {
         write(55);

@@ -5,6 +5,7 @@ import io.holdfast.internal.v1.MirrorNodeServiceGrpc;
 import io.holdfast.node.admin.MirrorTopics;
 import io.holdfast.node.consumer.MirroredOffsets;
 import io.holdfast.node.log.LogServices;
+import io.holdfast.node.log.MessageIdOperations;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
@@ -31,7 +32,13 @@ public final class MirrorServices {
         MirrorWrites writes = new MirrorWrites(node, log, topics);
         node.api()
                 .add(new MirrorServices(node)
-                        .service(topics, views, writes, offsets, new MirroredNumbers(node, log.appends())));
+                        .service(
+                                topics,
+                                views,
+                                writes,
+                                offsets,
+                                new MirroredNumbers(node, log.appends()),
+                                new MessageIdOperations(node, log.appends())));
         node.api()
                 .addInternal(ApiService.of(MirrorNodeServiceGrpc.getServiceDescriptor())
                         .unary(MirrorNodeServiceGrpc.getInspectPartitionMethod(), views::inspect)
@@ -44,7 +51,8 @@ public final class MirrorServices {
             MirrorViews views,
             MirrorWrites writes,
             MirroredOffsets offsets,
-            MirroredNumbers numbers) {
+            MirroredNumbers numbers,
+            MessageIdOperations ids) {
         return ApiService.of(MirrorServiceGrpc.getServiceDescriptor())
                 .unary(MirrorServiceGrpc.getDescribeMirrorMethod(), current(views::describe))
                 .unary(MirrorServiceGrpc.getExportOffsetsMethod(), current(views::offsets))
@@ -75,6 +83,10 @@ public final class MirrorServices {
                 .unary(
                         MirrorServiceGrpc.getCopyNumbersMethod(),
                         unaudited("CopyNumbers", one -> one.getPartition().getTopic(), current(numbers::copy)))
+                .unary(MirrorServiceGrpc.getExportMessageIdsMethod(), ids::export)
+                .unary(
+                        MirrorServiceGrpc.getCopyMessageIdsMethod(),
+                        unaudited("CopyMessageIds", one -> one.getPartition().getTopic(), current(ids::copy)))
                 .unary(
                         MirrorServiceGrpc.getCopyOffsetsMethod(),
                         unaudited("CopyOffsets", one -> one.getTopic(), current(offsets::copy)))

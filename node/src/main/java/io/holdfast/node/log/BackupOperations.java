@@ -3,12 +3,16 @@ package io.holdfast.node.log;
 import com.google.protobuf.ByteString;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.proposal.BatchAppend;
+import io.holdfast.consensus.proposal.BatchAppend.Terms;
 import io.holdfast.consensus.proposal.RestoredBatches.Placed;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.MirrorCopy;
+import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.deletion.Cause;
 import io.holdfast.node.deletion.RecordHolders;
 import io.holdfast.node.peer.GrpcFutures;
@@ -123,11 +127,25 @@ public final class BackupOperations {
                 .setFromOffset(request.getBatches().getFirstOffset())
                 .setNextOffset(request.getNextOffset())
                 .setStartOffset(holders.deletableUntil(replica, Cause.SOURCE, request.getStartOffset()))
+                .setIdsWindowMs(idsWindowMs(group, batches))
                 .build();
         long liveFromMs = Mirrors.isRestoring(node.state().image().topic(group.topicId()))
                 ? Long.MAX_VALUE
                 : replica.nowMs() - LIVE_AGE_MS_MAX;
         return limited(() -> counted(group, batches, replica.commands().copy(copy, batches, liveFromMs)));
+    }
+
+    /** 0 if the partition need not read the message ids of these batches. */
+    private long idsWindowMs(GroupId group, List<Placed> batches) {
+        long windowMs = idsWindowMs(group);
+        long sinceMs = WallClock.millis() - windowMs;
+        return batches.stream().anyMatch(batch -> batch.appendMs() > sinceMs) ? windowMs : 0;
+    }
+
+    private long idsWindowMs(GroupId group) {
+        MetadataImage image = node.state().image();
+        TopicRow topic = image.topic(group.topicId());
+        return topic == null || !image.supports(FeatureLevel.SIXTH) ? 0 : BatchPublisher.dedupWindowMs(topic.getConfig());
     }
 
     private static boolean isOnlyReport(CopyBatchesRequest request) {
@@ -142,8 +160,11 @@ public final class BackupOperations {
         if (request.getRecordsCount() > SCHEDULED_MAX) {
             throw Refusal.invalid("copy at most " + SCHEDULED_MAX + " scheduled records at a time");
         }
+        long windowMs = idsWindowMs(group);
+        // The replicas read the id from the record.
+        Terms terms = windowMs == 0 ? Terms.NONE : Terms.NONE.withIds(new BatchAppend.Ids(List.of(), windowMs));
         List<BatchAppend> records = request.getRecordsList().stream()
-                .map(one -> scheduled(one, request.getEpoch()))
+                .map(one -> scheduled(one, request.getEpoch(), terms))
                 .toList();
         PartitionReplica replica = appends.leaderWithSpace(group);
         return GrpcFutures.all(records.stream()
@@ -151,7 +172,7 @@ public final class BackupOperations {
                 .toList());
     }
 
-    private BatchAppend scheduled(CopiedScheduledRecord record, long epoch) {
+    private BatchAppend scheduled(CopiedScheduledRecord record, long epoch, Terms terms) {
         RecordBatch batch = appends.acceptStored(record.getBatch().asReadOnlyByteBuffer());
         if (batch.offsetCount() != 1 || batch.recordCount() != 1) {
             throw Refusal.invalid("give each scheduled record a batch of its own");
@@ -159,8 +180,7 @@ public final class BackupOperations {
         return new BatchAppend(
                 batch.bytes(),
                 null,
-                BatchAppend.Terms.NONE
-                        .asCopyOf(ScheduleId.parse(record.getScheduleId()).position(), epoch)
+                terms.asCopyOf(ScheduleId.parse(record.getScheduleId()).position(), epoch)
                         .withScheduledInPayload(
                                 batch.sizeInBytes() > appends.limits().batchBytesMax()));
     }

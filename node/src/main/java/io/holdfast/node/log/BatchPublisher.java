@@ -3,6 +3,7 @@ package io.holdfast.node.log;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.dedup.MessageId;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.partition.AppendLimits;
 import io.holdfast.consensus.proposal.AppendResult;
@@ -138,9 +139,9 @@ final class BatchPublisher {
             Terms asked,
             boolean scheduled) {
         Ids sendIds = asked.ids();
-        Terms terms = sendIds == null ? asked : asked.withIds(null);
-        Long expectedOffset = terms.expectedOffset();
         long windowMs = dedupWindowMs(config(group));
+        Terms terms = windowMs == 0 && sendIds == null ? asked : checkingIds(asked);
+        Long expectedOffset = terms.expectedOffset();
         if (!parts.contains(batch)) {
             if (scheduled || expectedOffset != null || (windowMs > 0 && hasIds(parts))) {
                 throw BatchCheck.tooLarge(
@@ -181,6 +182,12 @@ final class BatchPublisher {
         }
         taken.whenComplete((ok, failure) -> answered.complete(null));
         return taken;
+    }
+
+    /** The terms for a partition that checks ids, still without the ids. */
+    private Terms checkingIds(Terms asked) {
+        Terms terms = asked.withIds(null);
+        return state.image().supports(FeatureLevel.SIXTH) ? terms.keepingAllIds() : terms;
     }
 
     /** In a topic with a dedup window, the message id of a record takes the place of its send id. */

@@ -64,7 +64,7 @@ public final class RecordPublisher {
 
     private static final int LARGE_AT_ONCE = 2;
     /** How long a partition without a dedup window knows the id of a send. */
-    private static final Duration SEND_IDS_WINDOW = Duration.ofMinutes(15);
+    static final Duration SEND_IDS_WINDOW = Duration.ofMinutes(15);
 
     private final NodeContext node;
     private final AppendValidator appends;
