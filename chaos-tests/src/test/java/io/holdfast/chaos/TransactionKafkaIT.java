@@ -7,6 +7,7 @@ import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -115,6 +116,29 @@ class TransactionKafkaIT extends KafkaCluster {
             assertThat(readToEnd(second, COMMITTED)).containsExactly("a", "b");
             assertThat(readToEnd(first, UNCOMMITTED)).containsExactly("a", "b", "open");
         }
+    }
+
+    /** librdkafka keeps its epoch too. */
+    @Test
+    void shouldRestoreTheTransactionsThatAProducerWithOneEpochHasCommittedByATime(@TempDir Path folder) throws Exception {
+        String address = cluster.address(1);
+        CommandLineRun.run(0, "backup", "create", folder.toString(), "-a", address);
+        Instant at;
+        try (KafkaProducer<String, String> producer = open(Protocol.OLD)) {
+            begin(producer, "committed");
+            producer.commitTransaction();
+            begin(producer, "open");
+            at = Instant.now();
+            TestCluster.await("a later time", TestCluster.PATIENCE, () -> System.currentTimeMillis() > at.toEpochMilli());
+            write(producer, second, "open");
+            producer.commitTransaction();
+        }
+        CommandLineRun.run(0, "backup", "create", folder.toString(), "-a", address);
+
+        String copy = name + "-then";
+        CommandLineRun.run(0, "backup", "restore", folder.toString(), "--at=" + at, "-t", name + "=" + copy, "-a", address);
+
+        assertThat(readToEnd(new TopicPartition(copy, 0), COMMITTED)).containsExactly("committed");
     }
 
     @Test

@@ -577,7 +577,7 @@ class ChosenRestoreTest {
     }
 
     @Test
-    void shouldNameTheLimitsThatDeleteRestoredRecordsAndLeaveThemOutOnRequest() throws IOException {
+    void shouldRefuseLimitsThatDeleteRestoredRecordsUntilAFlagDecides() throws IOException {
         client.topics()
                 .create("t", TopicConfig.builder().retainBytes(987_654_321).build());
         client.topics()
@@ -594,11 +594,11 @@ class ChosenRestoreTest {
         clear();
         ResumedRestoreTest.replaceInBackup(folder, "\"retain-bytes\" : 987654321", "\"retain-for\" : \"7d\"");
 
-        assertThat(backup("restore", "--plan").err())
-                .contains("topic t keeps records for 168h", "--keep-records")
+        assertThat(refusedRestore())
+                .contains("topic t keeps records for 168h", "--keep-records", "--apply-retention")
                 .doesNotContain("young");
-        assertThat(backup("restore", "--topic=t=aged").err())
-                .contains("topic aged now delete up to 2 restored records");
+        backup("restore", "--topic=t=aged", "--apply-retention");
+        await(() -> client.topics().offset(TopicPartition.of("aged", 0), Position.earliest()) == 2);
         assertThat(backup("restore", "--topic=t", "--keep-records").err())
                 .contains("holdfast topic update t --retain-for 168h");
 
@@ -606,11 +606,55 @@ class ChosenRestoreTest {
         assertThat(values("t")).hasSize(2);
     }
 
+    /** Returns the refusal, which has changed nothing. */
+    private String refusedRestore() {
+        CommandRun refused = run("backup", "restore", folder.toString());
+        assertThat(refused.code()).isEqualTo(3);
+        assertThat(client.topics().list()).isEmpty();
+        return refused.err();
+    }
+
+    @Test
+    void shouldRefuseToRestoreMoreBytesThanATopicKeeps() throws IOException {
+        client.topics()
+                .create("t", TopicConfig.builder().retainBytes(987_654_321).build());
+        write("t", "x".repeat(1_000), "y".repeat(1_000));
+        backup("create");
+        clear();
+        ResumedRestoreTest.replaceInBackup(folder, "987654321", "1500");
+
+        assertThat(refusedRestore()).contains("topic t keeps 1500 bytes");
+    }
+
+    @Test
+    void shouldKnowTheMessageIdsOfKeptDeletedAndScheduledRecordsAfterARestore() {
+        Duration day = Duration.ofDays(1);
+        client.topics().create("t", TopicConfig.builder().dedupWindow(day).build());
+        ProducerRecord scheduled = withId("scheduled").withDeliverAt(Instant.now().plus(day));
+        List.of(withId("deleted"), withId("kept"), scheduled).forEach(ChosenRestoreTest::send);
+        client.topics().trim(TopicPartition.of("t", 0), 1);
+        backup("create");
+        send(withId("before"));
+        Instant at = moment();
+        send(withId("after"));
+        backup("create");
+        clear();
+
+        backup("restore", "--at=" + at);
+
+        Stream.of("deleted", "kept", "scheduled", "before", "after").forEach(id -> send(withId(id)));
+        assertThat(values("t")).containsExactly("kept", "before", "after");
+    }
+
+    private static ProducerRecord withId(String id) {
+        return record("t", id).withMessageId(id);
+    }
+
     @Test
     void shouldCountOnlyNewRecordsForTheSizeLimitOfACompactedCopy() throws IOException {
         backUpReplacedRecords();
 
-        assertThat(backup("restore").err()).doesNotContain("now delete");
+        backup("restore");
 
         assertThat(client.topics().get("larger").config().retainBytes()).isEqualTo(3_000);
         send(ProducerRecord.of("larger", new byte[] {3}, new byte[2_000]));
@@ -735,8 +779,7 @@ class ChosenRestoreTest {
         ResumedRestoreTest.replaceInBackup(folder, "987654321", "3000");
 
         assertThat(backup("restore").err())
-                .contains("holdfast topic update table --retain-bytes 3000")
-                .doesNotContain("now delete");
+                .contains("holdfast topic update table --retain-bytes 3000");
 
         assertThat(client.topics().get("table").config().retainBytes()).isZero();
     }
@@ -830,7 +873,7 @@ class ChosenRestoreTest {
         }
         clear();
 
-        backup("restore");
+        backup("restore", "--apply-retention");
 
         assertThat(client.topics().get("aged").config().retainBytes()).isEqualTo(1_000_000);
     }

@@ -388,7 +388,7 @@ class FixturesTest {
                 StoredProjects projects = new StoredProjects(node.address())) {
             CommandRun.output("cluster", "upgrade", "-a", node.address());
 
-            CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
+            CommandRun.output("backup", "restore", backup.toString(), "--apply-retention", "-a", node.address());
 
             projects.assertProjects();
             new StoredGroupSettings(client).assertKept(age());
@@ -423,7 +423,7 @@ class FixturesTest {
             CommandRun.output("cluster", "upgrade", "-a", node.address());
 
             CommandRun.output("backup", "verify", backup.toString());
-            CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
+            CommandRun.output("backup", "restore", backup.toString(), "--apply-retention", "-a", node.address());
 
             new StoredSessions(client, host).assertSessionsContinue();
             new StoredSubscriptionPages(level, client, host).assertKept();
@@ -614,7 +614,7 @@ class FixturesTest {
 
         try (Node node = startForLevel4(folder.resolve("data"), restoringEngine());
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
-            CommandRun.output("backup", "restore", backup.toString(), "-a", node.address());
+            CommandRun.output("backup", "restore", backup.toString(), "--apply-retention", "-a", node.address());
             new StoredLevel4(client, host).assertKept(age());
             new StoredRelease(new StoredState(level, client, host + ":9092")).assertKept(age());
         }

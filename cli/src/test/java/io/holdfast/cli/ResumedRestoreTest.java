@@ -19,6 +19,7 @@ import io.holdfast.client.SeekTarget;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.node.Node;
+import io.holdfast.record.WallClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,6 +161,33 @@ class ResumedRestoreTest {
                 assertThat(restored.committed()).isEqualTo(name.equals("..") ? 1 : 2);
                 assertThat(restored.metadata()).isEqualTo("note");
             }
+        }
+    }
+
+    @Test
+    void shouldKeepATopicReadOnlyIfItsRecordsReachTheirAgeDuringTheRestore() throws Exception {
+        Path folder = directory.resolve("backups");
+        try (Node node = OneNode.start(directory.resolve("data"), HOST);
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            client.topics()
+                    .create("t", TopicConfig.builder().retainFor(Duration.ofHours(1)).build());
+            try (Producer producer = client.newProducer()) {
+                producer.send(record("a")).join();
+                producer.send(record("later").withDeliverAt(Instant.now().plus(Duration.ofDays(1))))
+                        .join();
+            }
+            CommandRun.output("backup", "create", folder.toString(), "-a", node.address());
+            client.topics().delete("t");
+
+            assertThatThrownBy(
+                            () -> DisturbedRestore.run(client, folder, () -> WallClock.setOffset(Duration.ofHours(2))))
+                    .hasMessageContaining("would delete up to 1 records of the backup");
+            CommandRun.output("backup", "restore", folder.toString(), "--resume", "--keep-records", "-a", node.address());
+
+            assertThat(client.topics().get("t").config().retainFor()).isNull();
+            assertThat(StoredState.values(client, "t")).containsExactly("a");
+        } finally {
+            WallClock.setOffset(Duration.ZERO);
         }
     }
 

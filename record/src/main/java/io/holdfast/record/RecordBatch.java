@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * 27  int64   base timestamp         ms
  * 35  int64   max timestamp          ms
  * 43  int64   producer id            -1: none
- * 51  int16   producer epoch         low 15 bits
- * 53  int32   base sequence          low 31 bits
+ * 51  int16   producer epoch         low 15 bits; -1 in a stored batch of a transaction
+ * 53  int32   base sequence          low 31 bits; there, those of the transaction's number
  * 57  int32   record count
  * 61  records, compressed together
  * </pre>
@@ -53,6 +54,7 @@ public final class RecordBatch {
     static final int BASE_SEQUENCE_AT = 53;
     static final int RECORD_COUNT_AT = 57;
     private static final int TRANSACTIONAL = 0x10;
+    private static final short NO_EPOCH = -1;
 
     /**
      * Limit of the headers of all records together. Each header is up to three objects, so a limit of bytes would not limit their memory.
@@ -206,6 +208,26 @@ public final class RecordBatch {
         copy.putShort(ATTRIBUTES_AT, (short) (copy.getShort(ATTRIBUTES_AT) & ~TRANSACTIONAL));
         copy.putInt(CRC_AT, computeCrc(copy));
         return new RecordBatch(copy);
+    }
+
+    /**
+     * A copy that names its transaction in place of its epoch and sequence, which nobody needs once it is stored. The log has no marker
+     * records, so nothing else shows where a transaction ends.
+     */
+    public RecordBatch withTransaction(long producerId, long number) {
+        ByteBuffer copy = ByteBuffer.allocate(bytes.remaining()).put(bytes()).flip();
+        copy.putLong(PRODUCER_ID_AT, producerId);
+        copy.putShort(PRODUCER_EPOCH_AT, NO_EPOCH);
+        copy.putInt(BASE_SEQUENCE_AT, RecordBatchBuilder.headerSequence(number));
+        copy.putInt(CRC_AT, computeCrc(copy));
+        return new RecordBatch(copy);
+    }
+
+    /** The low 31 bits of the number that {@link #withTransaction} has set. */
+    public OptionalInt transactionNumber() {
+        return producerId() != NO_PRODUCER && producerEpoch() == NO_EPOCH
+                ? OptionalInt.of(baseSequence())
+                : OptionalInt.empty();
     }
 
     /** CRC32C of everything after the CRC field. */

@@ -30,7 +30,7 @@ final class ProcedureScripts {
         operator.run("backup", "verify", operator.backupFolder());
         run.forAllWorkloads(workload -> workload.rollBack(Rollback.RESTORE));
         run.startAndAwaitReady(run.nodes());
-        operator.run("backup", "restore", operator.backupFolder());
+        operator.run("backup", "restore", "--apply-retention", operator.backupFolder());
     }
 
     /** One node runs all the time, because a restart would hide its leaks. */

@@ -52,7 +52,7 @@ class CopiesIT {
             View original = history.finish();
 
             source.run("backup create " + folder);
-            copy.run("backup restore " + folder);
+            copy.run("backup restore --apply-retention " + folder);
 
             history.compare(original, copy);
             history.use(copy);

@@ -229,6 +229,11 @@ public final class BackupCommand extends CommandGroup {
                                     "With --at, also restore the records that open transactions had written by then.")
                     boolean splitsTransactions,
             @Option(
+                            names = "--whole-transactions",
+                            description =
+                                    "With --at and records from below feature level 6, leave out all transactions that may have been open then.")
+                    boolean keepsTransactionsWhole,
+            @Option(
                             names = "--backup",
                             paramLabel = "TIME",
                             description =
@@ -259,6 +264,10 @@ public final class BackupCommand extends CommandGroup {
                                     "Restore the topics without their limits of age and size, which would delete old records at once.")
                     boolean keepsRecords,
             @Option(
+                            names = "--apply-retention",
+                            description = "Restore even if the limits of age or size then delete restored records.")
+                    boolean appliesRetention,
+            @Option(
                             names = "--without-schemas",
                             description =
                                     "Leave out the schemas. Otherwise they come with any topic, and their ids must not have other schemas in the cluster.")
@@ -271,6 +280,9 @@ public final class BackupCommand extends CommandGroup {
             @Option(names = "--resume", description = "Continue an interrupted restore.") boolean resume,
             @Option(names = "--plan", description = "Only print what would change.") boolean plan)
             throws IOException {
+        RestoredLimits.Decision limits = RestoredLimits.Decision.of(keepsRecords, appliesRetention);
+        SpanningTransactions.Decision transactions =
+                SpanningTransactions.Decision.of(splitsTransactions, keepsTransactionsWhole);
         try (HoldfastClient client = connect.connect();
                 BackupStore store = place.open()) {
             BackupFolder backups = BackupFolder.open(store);
@@ -286,7 +298,7 @@ public final class BackupCommand extends CommandGroup {
                             backups,
                             at,
                             name -> only == null || only.stream().anyMatch(one -> (one + "=").startsWith(name + "=")),
-                            splitsTransactions)
+                            transactions)
                     : RestoreChoice.of(backups.read(chosen == null ? ids.get(ids.size() - 1) : backups.find(chosen)));
             if (whole.records().partial() && !partial) {
                 throw new ConfigException(
@@ -301,7 +313,7 @@ public final class BackupCommand extends CommandGroup {
                         + ". Delete them, restore under another name with --topic TOPIC=NAME, or continue with"
                         + " --resume");
             }
-            RestorePlan planned = RestorePlan.of(client, backups, choice, keepsRecords);
+            RestorePlan planned = RestorePlan.of(client, backups, choice, limits);
             planned.chooseUsers(withoutUsers);
             schemas.merge(backups, plan);
             planned.notes().forEach(Output::error);
@@ -320,7 +332,7 @@ public final class BackupCommand extends CommandGroup {
                 planned.userChanges().forEach(one -> Output.line(Grantees.text(one.name())));
                 Output.line("would restore " + what);
             } else {
-                Output.line("restored " + new RestoreRun(client, planned).run() + " records, " + what);
+                Output.line("restored " + new RestoreRun(client, planned, limits).run() + " records, " + what);
             }
         }
         return 0;

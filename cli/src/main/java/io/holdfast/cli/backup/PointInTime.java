@@ -11,6 +11,7 @@ import io.holdfast.cli.backup.Snapshot.ConsumerGroupPart;
 import io.holdfast.cli.backup.Snapshot.QueueGroupPart;
 import io.holdfast.cli.backup.Snapshot.Range;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
+import io.holdfast.cli.backup.SpanningTransactions.Decision;
 import io.holdfast.cli.declare.DeclarationText;
 import io.holdfast.cli.declare.Declarations;
 import io.holdfast.cli.declare.Declarations.Name;
@@ -66,9 +67,8 @@ final class PointInTime {
      * Says on standard error which records no backup has.
      *
      * @param isWanted by name. The records of other topics are not read
-     * @param splitsTransactions whether to restore the records that open transactions had written by then
      */
-    static RestoreChoice choose(BackupFolder folder, Instant at, Predicate<String> isWanted, boolean splitsTransactions)
+    static RestoreChoice choose(BackupFolder folder, Instant at, Predicate<String> isWanted, Decision transactions)
             throws IOException {
         Snapshot later = null;
         for (String id : Lists.reverse(folder.ids())) {
@@ -80,22 +80,26 @@ final class PointInTime {
                 if (later == null) {
                     throw new ConfigException("name a time before " + one.time() + ", the time of the last backup");
                 }
-                return new PointInTime(folder, one, later, at).choice(isWanted, splitsTransactions, true);
+                return new PointInTime(folder, one, later, at).choice(isWanted, transactions, true);
             }
             later = one;
         }
         Snapshot first = Objects.requireNonNull(later, "there are no backups");
-        return new PointInTime(folder, withoutTopics(first), first, at).choice(isWanted, splitsTransactions, false);
+        return new PointInTime(folder, withoutTopics(first), first, at).choice(isWanted, transactions, false);
     }
 
-    private RestoreChoice choice(Predicate<String> isWanted, boolean splitsTransactions, boolean hasPositions)
+    private RestoreChoice choice(Predicate<String> isWanted, Decision transactions, boolean hasPositions)
             throws IOException {
         chooseTopics(isWanted);
+        if (transactions == Decision.NONE && spanning.mayIncludeEarlierOnes()) {
+            throw new ConfigException("add --split-transactions to restore all committed records up to that time, or"
+                    + " --whole-transactions to leave out all that may belong to an open transaction: the records are from"
+                    + " below feature level 6, and do not show where a transaction of librdkafka or an older Kafka client ends");
+        }
+        boolean splitsTransactions = transactions == Decision.SPLIT;
         if (!splitsTransactions && spanning.producers() > 0) {
-            Output.error(
-                    "left out the transactions of " + spanning.producers()
-                            + " producers that were open at that time. For an older client of Kafka,"
-                            + " these are all its transactions since the backup before. To restore their records too, add --split-transactions");
+            Output.error("left out the transactions of " + spanning.producers()
+                    + " producers that were open at that time. To restore their records too, add --split-transactions");
         }
         Snapshot state = state();
         Predicate<Frame> isLeftOut = frame -> !splitsTransactions && spanning.includes(frame);

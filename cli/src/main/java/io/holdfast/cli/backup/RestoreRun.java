@@ -10,16 +10,19 @@ import io.holdfast.cli.copy.Parallel;
 import io.holdfast.cli.copy.Part;
 import io.holdfast.cli.copy.PreparedCommits;
 import io.holdfast.cli.copy.QueueCopy;
+import io.holdfast.cli.copy.RetentionCheck;
 import io.holdfast.cli.copy.StateCopy;
 import io.holdfast.client.BackupCut;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.Position;
+import io.holdfast.client.TopicConfig;
 import io.holdfast.consensus.metadata.SubjectHomes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -42,11 +45,13 @@ final class RestoreRun {
     private final RestorePlan plan;
     private final SavedState state;
     private final RestoreChoice choice;
+    private final RestoredLimits.Decision decision;
     private final String cluster;
     private final RecordProgress progress;
 
-    RestoreRun(HoldfastClient client, RestorePlan plan) throws IOException {
+    RestoreRun(HoldfastClient client, RestorePlan plan, RestoredLimits.Decision decision) throws IOException {
         this.client = client;
+        this.decision = decision;
         this.plan = plan;
         state = plan.state();
         choice = state.choice();
@@ -69,6 +74,9 @@ final class RestoreRun {
         copies.keySet().removeAll(deleted);
         ofDeletedGroups.forget(deleted);
         failures.addAll(0, ofDeletedGroups.all());
+        if (decision == RestoredLimits.Decision.NONE) {
+            failures.addAll(beyondLimits(copies.values()));
+        }
         List<SavedTopic> complete = plan.unfinished().stream()
                 .filter(topic -> copies.containsKey(topic.name()) && !waitsFor(failures, topic))
                 .toList();
@@ -211,6 +219,20 @@ final class RestoreRun {
         }
     }
 
+    /** The plan has found no such topics, but records can have reached a limit since. */
+    private List<CopyFailures.Failure> beyondLimits(Collection<CopiedTopic> copies) {
+        List<CopyFailures.Failure> found = new ArrayList<>();
+        for (CopiedTopic copy : copies) {
+            TopicConfig config = copy.to().status().topic().config();
+            boolean hasLimits = config.retainFor() != null || config.retainBytes() > 0;
+            String obstacle = hasLimits ? RetentionCheck.ofRestore(client, copy) : "";
+            if (!obstacle.isEmpty()) {
+                found.add(new CopyFailures.Failure(copy.name(), "topic " + copy.name(), obstacle));
+            }
+        }
+        return found;
+    }
+
     /** A topic waits for its own parts. It waits for all others if sessions can need its records, or if it sends some to exchanges. */
     private boolean waitsFor(List<CopyFailures.Failure> failures, SavedTopic topic) {
         boolean needsOthers = !topic.config().subjects().isEmpty()
@@ -229,8 +251,7 @@ final class RestoreRun {
         if (topic.config().stream() != null) {
             client.backups().streams().removeSettled(to.status());
         }
-        new Admission(client, choice.isBetweenBackups(topic.part()), false)
-                .admit(to.status(), () -> RestoredLimits.report(client, to));
+        new Admission(client, choice.isBetweenBackups(topic.part()), false).admit(to.status());
     }
 
     private static IOException incomplete(List<CopyFailures.Failure> failures, Set<String> readOnly) {

@@ -3,37 +3,51 @@ package io.holdfast.cli.backup;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Streams;
-import io.holdfast.cli.Output;
 import io.holdfast.cli.TimeSpans;
 import io.holdfast.cli.backup.BatchFile.Frame;
 import io.holdfast.cli.backup.Snapshot.Range;
 import io.holdfast.cli.backup.Snapshot.TopicPart;
-import io.holdfast.client.HoldfastClient;
-import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.StreamConfig;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.node.config.ConfigException;
 import io.holdfast.record.WallClock;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /**
- * The limits of age and size count from the original times, so they can delete restored records as soon as the restore ends.
+ * The limits of age and size count from the original times, so they can delete restored records as soon as the restore ends. This class
+ * finds that out from the backup, before the restore changes anything.
  *
  * @param saved by its id, each topic in the backups that have copied the chosen records
- * @param keepsRecords whether the topics are restored without these limits
+ * @param obstacles a text for each planned topic that needs a decision
  */
 record RestoredLimits(
         BackupFolder folder,
         ListMultimap<Long, TopicPart> saved,
         RestoreChoice choice,
-        boolean keepsRecords,
-        Consumer<String> notes) {
-    private static final String REMEDY = ". To keep them, restore the topic with --keep-records";
+        Decision decision,
+        Consumer<String> notes,
+        List<String> obstacles) {
 
-    static RestoredLimits of(BackupFolder folder, RestoreChoice choice, boolean keepsRecords, Consumer<String> notes)
+    /** What the user wants if limits would delete restored records. */
+    enum Decision {
+        NONE,
+        /** The topics are restored without these limits. */
+        KEEP_RECORDS,
+        APPLY_RETENTION;
+
+        static Decision of(boolean keepsRecords, boolean appliesRetention) {
+            if (keepsRecords && appliesRetention) {
+                throw new ConfigException("use either --keep-records or --apply-retention");
+            }
+            return keepsRecords ? KEEP_RECORDS : appliesRetention ? APPLY_RETENTION : NONE;
+        }
+    }
+
+    static RestoredLimits of(BackupFolder folder, RestoreChoice choice, Decision decision, Consumer<String> notes)
             throws IOException {
         ListMultimap<Long, TopicPart> saved = ArrayListMultimap.create();
         boolean hasSizeLimit = choice.parts().stream()
@@ -48,7 +62,7 @@ record RestoredLimits(
                 notes.accept("cannot tell whether topics were compacted in another backup: " + e.getMessage());
             }
         }
-        return new RestoredLimits(folder, saved, choice, keepsRecords, notes);
+        return new RestoredLimits(folder, saved, choice, decision, notes, new ArrayList<>());
     }
 
     /** Returns the settings that the topic gets. */
@@ -57,7 +71,7 @@ record RestoredLimits(
         StreamConfig stream = config.stream();
         Duration age = stream == null ? config.retainFor() : stream.ageMax();
         long bytes = config.rejectWhenFull() ? 0 : config.retainBytes();
-        if (keepsRecords && (age != null || bytes > 0)) {
+        if (decision == Decision.KEEP_RECORDS && (age != null || bytes > 0)) {
             notes.accept("topic " + name
                     + " gets no limits of age and size. To set them again, run: holdfast topic update " + name
                     + (age == null ? "" : " --retain-for " + TimeSpans.text(age))
@@ -74,14 +88,23 @@ record RestoredLimits(
                     + " gets no limit of size, because the backup has records that its earlier compaction"
                     + " has removed. To set it again, run: holdfast topic update " + name + " --retain-bytes " + bytes);
         }
-        if (age != null && hasRecordBefore(topic, WallClock.millis() - age.toMillis())) {
-            notes.accept("topic " + name + " keeps records for " + TimeSpans.text(age)
-                    + ", so it deletes the older ones after the restore" + REMEDY);
-        } else if (bytes > 0 && !hasReplacedRecords && choice.isBetweenBackups(topic)) {
-            notes.accept("topic " + name + " keeps " + bytes
-                    + " bytes in each partition, so it can delete the oldest records after the restore" + REMEDY);
+        if (decision == Decision.NONE) {
+            boolean countsBytes = bytes > 0 && !hasReplacedRecords && config.compaction() == null;
+            if (age != null && hasRecordBefore(topic, WallClock.millis() - age.toMillis())) {
+                obstacles.add("topic " + name + " keeps records for " + TimeSpans.text(age));
+            } else if (countsBytes && hasPartitionAbove(topic, bytes)) {
+                obstacles.add("topic " + name + " keeps " + bytes + " bytes in each partition");
+            }
         }
         return hasReplacedRecords ? config.toBuilder().retainBytes(0).build() : config;
+    }
+
+    /** @throws ConfigException if the limits of a planned topic would delete restored records, and the user has not decided */
+    void checkDecided() {
+        if (!obstacles.isEmpty()) {
+            throw new ConfigException("add --keep-records to restore without limits of age and size, or --apply-retention"
+                    + " to let them delete restored records at once: " + String.join(", ", obstacles));
+        }
     }
 
     /** Whether a backup has copied some of these records while the topic was compacted. */
@@ -101,9 +124,7 @@ record RestoredLimits(
 
     private boolean hasRecordBefore(TopicPart topic, long timeMs) throws IOException {
         for (int p = 0; p < topic.partitions().size(); p++) {
-            Range range = topic.partitions().get(p);
-            try (PartitionBatches batches =
-                    new PartitionBatches(folder, choice.sourcesOf(topic), p, range.start(), range.end())) {
+            try (PartitionBatches batches = batches(topic, p)) {
                 Frame first = batches.next();
                 if (first != null && first.appendMs() < timeMs) {
                     return true;
@@ -113,20 +134,23 @@ record RestoredLimits(
         return false;
     }
 
-    /** Says how many records of a restored topic are beyond its limits. Call it while the topic is read-only. */
-    static void report(HoldfastClient client, MirroredTopic topic) {
-        TopicConfig config = topic.status().topic().config();
-        if (config.retainFor() == null && config.retainBytes() == 0) {
-            return;
+    private boolean hasPartitionAbove(TopicPart topic, long bytesMax) throws IOException {
+        for (int p = 0; p < topic.partitions().size(); p++) {
+            try (PartitionBatches batches = batches(topic, p)) {
+                long bytes = 0;
+                for (Frame frame = batches.next(); frame != null; frame = batches.next()) {
+                    bytes += frame.batch().remaining();
+                    if (bytes > bytesMax) {
+                        return true;
+                    }
+                }
+            }
         }
-        List<Long> retained = client.mirrors().retainedFrom(topic.name());
-        long records = IntStream.range(0, retained.size())
-                .mapToLong(p -> topic.partitions().get(p).offsetsFrom(0)
-                        - topic.partitions().get(p).offsetsFrom(retained.get(p)))
-                .sum();
-        if (records > 0) {
-            Output.error("the limits of topic " + topic.name() + " now delete up to " + records + " restored records"
-                    + REMEDY);
-        }
+        return false;
+    }
+
+    private PartitionBatches batches(TopicPart topic, int partition) throws IOException {
+        Range range = topic.partitions().get(partition);
+        return new PartitionBatches(folder, choice.sourcesOf(topic), partition, range.start(), range.end());
     }
 }

@@ -1,7 +1,9 @@
 package io.holdfast.cli.backup;
 
+import com.google.common.collect.Comparators;
 import io.holdfast.cli.backup.BatchFile.Frame;
 import io.holdfast.consensus.ProducerIdSpace;
+import io.holdfast.node.config.ConfigException;
 import io.holdfast.record.HeaderNames;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.record.RecordHeader;
@@ -9,16 +11,48 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
 
-/**
- * Finds the transactions that have records both before and after a time. A stored batch names its producer and epoch, and a commit raises
- * the epoch. Older clients of Kafka keep their epoch, so all their transactions count as one. Any thread may ask after the last {@link #add}.
- */
+/** Finds the transactions that have records both before and after a time. Any thread may ask after the last {@link #add}. */
 final class SpanningTransactions {
-    /** Epochs by producer id. */
-    private final Map<Long, Integer> lastBefore = new HashMap<>();
+    /** By producer id. */
+    private final Map<Long, Mark> lastBefore = new HashMap<>();
 
-    private final Map<Long, Integer> firstAfter = new HashMap<>();
+    private final Map<Long, Mark> firstAfter = new HashMap<>();
+
+    /** What the user wants for the records that such transactions had written by then. */
+    enum Decision {
+        NONE,
+        SPLIT,
+        WHOLE;
+
+        static Decision of(boolean splits, boolean keepsWhole) {
+            if (splits && keepsWhole) {
+                throw new ConfigException("use either --split-transactions or --whole-transactions");
+            }
+            return splits ? SPLIT : keepsWhole ? WHOLE : NONE;
+        }
+    }
+
+    /**
+     * Tells the transactions of one producer apart, in their order. Below feature level 6, a batch has only an epoch. Some clients of Kafka
+     * keep their epoch, so all their transactions then have one mark.
+     *
+     * @param value the low 31 bits of the number, or the epoch
+     */
+    private record Mark(boolean isNumber, int value) implements Comparable<Mark> {
+        static Mark of(RecordBatch batch) {
+            OptionalInt number = batch.transactionNumber();
+            return new Mark(number.isPresent(), number.orElse(batch.producerEpoch()));
+        }
+
+        @Override
+        public int compareTo(Mark other) {
+            // The shift gives the difference its sign also where the 31 bits wrap around.
+            return isNumber == other.isNumber ? (value - other.value) << 1 : Boolean.compare(isNumber, other.isNumber);
+        }
+    }
 
     void add(Frame frame, boolean isBefore) {
         RecordBatch batch = new RecordBatch(frame.batch());
@@ -26,25 +60,35 @@ final class SpanningTransactions {
             return;
         }
         if (isBefore) {
-            lastBefore.merge(batch.producerId(), (int) batch.producerEpoch(), Math::max);
+            lastBefore.merge(batch.producerId(), Mark.of(batch), Comparators::max);
         } else {
-            firstAfter.merge(batch.producerId(), (int) batch.producerEpoch(), Math::min);
+            firstAfter.merge(batch.producerId(), Mark.of(batch), Comparators::min);
         }
     }
 
     boolean includes(Frame frame) {
         RecordBatch batch = new RecordBatch(frame.batch());
-        return spans(batch.producerId(), batch.producerEpoch()) && !wasScheduled(batch);
+        return spans(batch.producerId(), Mark.of(batch)) && !wasScheduled(batch);
     }
 
     long producers() {
-        return lastBefore.entrySet().stream()
-                .filter(last -> spans(last.getKey(), last.getValue()))
-                .count();
+        return spanning().count();
     }
 
-    private boolean spans(long producerId, int epoch) {
-        return epoch >= firstAfter.getOrDefault(producerId, Integer.MAX_VALUE);
+    /** Whether {@link #includes} can be true for transactions that were committed before the time. */
+    boolean mayIncludeEarlierOnes() {
+        return spanning().anyMatch(mark -> !mark.isNumber);
+    }
+
+    private Stream<Mark> spanning() {
+        return lastBefore.entrySet().stream()
+                .filter(last -> spans(last.getKey(), last.getValue()))
+                .map(Map.Entry::getValue);
+    }
+
+    private boolean spans(long producerId, Mark mark) {
+        Mark first = firstAfter.get(producerId);
+        return first != null && mark.compareTo(first) >= 0;
     }
 
     /** Such a record is appended after its transaction has ended. */

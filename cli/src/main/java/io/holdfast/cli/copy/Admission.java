@@ -18,17 +18,11 @@ import io.holdfast.client.StreamState;
  */
 public record Admission(HoldfastClient client, boolean isLogNewer, boolean isPlan) {
     public void admit(MirrorStatus copy) {
-        admit(copy, () -> {});
-    }
-
-    /** @param lastLook runs while the topic is still read-only, and has its final limits */
-    public void admit(MirrorStatus copy, Runnable lastLook) {
         StreamConfig stream = copy.topic().config().stream();
         boolean isCopy = !copy.source().isEmpty(); // a demoted topic is none
         if (isCopy && !isLogNewer && stream != null && stream.settled() != SettledRetention.KEEP) {
             liftLimitOfSubjects(copy.topic().name(), stream);
         }
-        lastLook.run();
         if (!isPlan) {
             client.mirrors().finishPromotion(copy);
         }

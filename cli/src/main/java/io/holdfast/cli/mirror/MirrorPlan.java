@@ -3,7 +3,9 @@ package io.holdfast.cli.mirror;
 import com.google.common.collect.Streams;
 import io.holdfast.cli.Output;
 import io.holdfast.cli.RemoteStorage;
+import io.holdfast.cli.copy.CopiedTopic;
 import io.holdfast.cli.copy.OriginalUsers;
+import io.holdfast.cli.copy.RetentionCheck;
 import io.holdfast.cli.copy.SchemaCopy;
 import io.holdfast.cli.copy.UserCopy;
 import io.holdfast.cli.security.Grantees;
@@ -110,7 +112,7 @@ record MirrorPlan(HoldfastClient client, MirrorSource source, TopicChoice choice
                         Streams.zip(from.partitions().stream(), to.partitions().stream(), PartitionCopy::obstacle))
                 .filter(text -> !text.isEmpty())
                 .findFirst()
-                .orElseGet(() -> checksRetention ? RetentionCheck.obstacle(client, new Lineage(from, to)) : "");
+                .orElseGet(() -> checksRetention ? RetentionCheck.ofPromotion(client, new CopiedTopic(from, to)) : "");
     }
 
     /** The names of the groups that have offsets in these topics. */

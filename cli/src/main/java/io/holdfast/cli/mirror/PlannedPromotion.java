@@ -10,6 +10,7 @@ import io.holdfast.cli.copy.Admission;
 import io.holdfast.cli.copy.ClusterLevel;
 import io.holdfast.cli.copy.CopyFailures;
 import io.holdfast.cli.copy.Part;
+import io.holdfast.cli.copy.RetentionCheck;
 import io.holdfast.client.HealthDescription;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
@@ -213,7 +214,7 @@ final class PlannedPromotion implements AutoCloseable {
     private String membersOrRetention() throws IOException {
         String members = members();
         return members.isEmpty() && waits.forRetention
-                ? first(topic -> RetentionCheck.obstacle(client, Objects.requireNonNull(topic.lineage())))
+                ? first(topic -> RetentionCheck.ofPromotion(client, Objects.requireNonNull(topic.lineage()).copied()))
                 : members;
     }
 

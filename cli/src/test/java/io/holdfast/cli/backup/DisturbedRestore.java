@@ -23,8 +23,8 @@ public final class DisturbedRestore {
             return method.invoke(files, arguments);
         }));
         RestorePlan plan =
-                RestorePlan.of(client, backups, RestoreChoice.of(backups.list().get(0)), false);
+                RestorePlan.of(client, backups, RestoreChoice.of(backups.list().get(0)), RestoredLimits.Decision.NONE);
         isPlanned.set(true);
-        new RestoreRun(client, plan).run();
+        new RestoreRun(client, plan, RestoredLimits.Decision.NONE).run();
     }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.node.log;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicUse;
@@ -13,6 +14,7 @@ import io.holdfast.consensus.proposal.RestoredBatches.Placed;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.relay.RelayRules;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.internal.v1.TransactionStamp;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AnyReplica;
@@ -158,10 +160,18 @@ public final class AppendValidator {
         int records = 0;
         for (RecordBatch part : parts) {
             Sequence place = Sequences.part(sequence, records, part.recordCount());
-            appends.add(new BatchAppend(part.bytes(), checkSequence(part, place), terms.withTimestampOf(part)));
+            appends.add(new BatchAppend(
+                    stored(part, terms.transaction()).bytes(), checkSequence(part, place), terms.withTimestampOf(part)));
             records += part.recordCount();
         }
         return appends;
+    }
+
+    /** A restore to a time must tell transactions apart, also those of a producer that keeps its epoch. */
+    private RecordBatch stored(RecordBatch batch, @Nullable TransactionStamp transaction) {
+        return transaction != null && state.image().supports(FeatureLevel.SIXTH)
+                ? batch.withTransaction(transaction.getProducerId(), transaction.getNumber())
+                : batch;
     }
 
     /** Validates a batch from a backup. */
