@@ -18,6 +18,7 @@ import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.node.request.ApiService;
+import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.DescribeRecoveryRequest;
@@ -225,6 +226,7 @@ final class RecoveryOperations {
                                 .thenAccept(answer -> dropped.addAll(answer.getDroppedList())))
                         .toList()))
                 .thenCompose(all -> metadata.current(context.left()))
+                .exceptionally(Errors::afterChange) // some nodes may have aborted transactions
                 .thenApply(image -> FinishRecoveryResponse.newBuilder()
                         .setHeader(node.headers().header())
                         .addAllDropped(dropped)

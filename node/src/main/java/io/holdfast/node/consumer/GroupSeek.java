@@ -1,5 +1,6 @@
 package io.holdfast.node.consumer;
 
+import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.ConsumerGroupSeek;
@@ -10,6 +11,7 @@ import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.deletion.Holder;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.peer.GrpcFutures;
+import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.SeekConsumerGroupRequest;
@@ -54,8 +56,13 @@ final class GroupSeek {
     /** A trim that began earlier does not know the new offsets. If it passes one, the group moves on to the first record. */
     private CompletableFuture<List<Step>> seek(RequestContext context, String group, List<Step> plan) {
         return leaders.seek(context, group, command(plan))
-                .thenCompose(ok -> GrpcFutures.all(
-                        plan.stream().map(step -> afterTrims(context, step)).toList()))
+                .thenCompose(ok -> FutureFailures.caught(() -> followTrims(context, group, plan))
+                        .exceptionally(Errors::afterChange));
+    }
+
+    private CompletableFuture<List<Step>> followTrims(RequestContext context, String group, List<Step> plan) {
+        return GrpcFutures.all(
+                        plan.stream().map(step -> afterTrims(context, step)).toList())
                 .thenCompose(possible -> possible.equals(plan)
                         ? CompletableFuture.completedFuture(plan)
                         : leaders.seek(context, group, command(possible)).thenApply(ok -> {

@@ -190,9 +190,11 @@ public final class LocalQueues {
                                                                 .operators()
                                                                 .seek(groupId, seek(plan.getTo(), request)))))
                                 .thenApply(from -> {
-                                    replica.queues()
-                                            .checkLocal(plan.getTo()); // the records can have moved before the seek was
-                                    // applied
+                                    try { // the records can have moved before the seek was applied
+                                        replica.queues().checkLocal(plan.getTo());
+                                    } catch (Refusal moved) {
+                                        throw moved.withUnknownOutcome();
+                                    }
                                     return plan.toBuilder().setFrom(from).build();
                                 }));
     }

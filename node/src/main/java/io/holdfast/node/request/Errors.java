@@ -126,6 +126,11 @@ public final class Errors {
         return status(ofRead(failure));
     }
 
+    /** For {@code exceptionally} on the steps that follow a change: throws their failure, which then cannot say NOT_APPLIED. */
+    public static <T> T afterChange(Throwable failure) {
+        throw refusal(failure).withUnknownOutcome();
+    }
+
     /** The refusal of a call that writes nothing: its outcome is known. */
     public static Refusal ofRead(Throwable failure) {
         Refusal refusal = refusal(failure);

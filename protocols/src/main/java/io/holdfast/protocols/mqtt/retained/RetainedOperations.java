@@ -9,6 +9,7 @@ import io.holdfast.internal.v1.RetainedRow;
 import io.holdfast.node.log.RecordConversion;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.request.ApiService;
+import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
@@ -153,16 +154,19 @@ final class RetainedOperations {
                                 deleted -> page.getNext().isEmpty() || context.isCancelled()
                                         ? CompletableFuture.completedFuture(before + deleted)
                                         : deleteFrom(
-                                                context,
-                                                read.toBuilder()
-                                                        .setAfter(page.getNext())
-                                                        .build(),
-                                                before + deleted),
+                                                        context,
+                                                        read.toBuilder()
+                                                                .setAfter(page.getNext())
+                                                                .build(),
+                                                        before + deleted)
+                                                .exceptionally(Errors::afterChange),
                                 node.executor()));
     }
 
     private CompletableFuture<Integer> changeAll(List<RetainChange> changes) {
-        return GrpcFutures.all(changes.stream().map(messages::change).toList()).thenApply(results ->
+        CompletableFuture<List<Boolean>> all =
+                GrpcFutures.all(changes.stream().map(messages::change).toList());
+        return (changes.size() > 1 ? all.exceptionally(Errors::afterChange) : all).thenApply(results ->
                 (int) results.stream().filter(hasChanged -> hasChanged).count());
     }
 

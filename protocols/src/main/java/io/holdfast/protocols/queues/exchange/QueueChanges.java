@@ -8,9 +8,11 @@ import static io.holdfast.v1.Action.ACTION_DESCRIBE;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.consensus.metadata.Namespaces;
 import io.holdfast.node.message.QueueReader;
 import io.holdfast.node.message.QueueSettings;
 import io.holdfast.node.request.AccessControl;
+import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.ExchangeAccess;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
@@ -129,12 +131,15 @@ final class QueueChanges {
 
     /** The queue that the plan finds may be about to end, as its last consumer has just left. A new one can end at once too, by x-expires. */
     private CompletableFuture<QueueStatus> declare(RequestContext context, QueuePlan plan, int attemptsLeft) {
+        Namespaces before = node.state().image().namespaces();
         return changes.run(context, plan)
                 .thenCompose(queue -> counts(context, queue, true)
                         .thenApply(counts -> status(queue, counts))
                         .exceptionallyCompose(failure -> {
                             if (!isGone(failure)) {
-                                return CompletableFuture.failedFuture(failure);
+                                return before.has(queue)
+                                        ? CompletableFuture.failedFuture(failure)
+                                        : Errors.afterChange(failure);
                             }
                             return attemptsLeft > 1
                                     ? declare(context, plan, attemptsLeft - 1)
@@ -243,10 +248,13 @@ final class QueueChanges {
             }
             return close(context, queue, conditions)
                     .thenCompose(ok -> changes.run(
-                            context,
-                            image -> image.namespaces().has(queue)
-                                    ? TopologyStep.change(QueueRemoval.command(List.of(queue)))
-                                    : TopologyStep.unchanged()))
+                                    context,
+                                    image -> image.namespaces().has(queue)
+                                            ? TopologyStep.change(QueueRemoval.command(List.of(queue)))
+                                            : TopologyStep.unchanged())
+                            .exceptionallyCompose(failure -> conditions.ifUnused || conditions.ifEmpty
+                                    ? Errors.afterChange(failure) // the queue is closed
+                                    : CompletableFuture.failedFuture(failure)))
                     .thenApply(isChanged -> counts.getReady());
         });
     }

@@ -7,6 +7,7 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.TopologyCommand;
+import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.ErrorReason;
@@ -101,7 +102,7 @@ final class TopologyChanges {
             }
             // If nothing is to do, another request may have done it a moment ago.
             return step instanceof TopologyStep.First<T> first
-                    ? submit(first.command(), reply -> decide())
+                    ? submit(first.command(), reply -> decide().exceptionally(Errors::afterChange))
                     : spread(node.state().image().version()).thenApply(ok -> ((TopologyStep.Done<T>) step).result());
         }
 
