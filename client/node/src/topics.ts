@@ -1,7 +1,7 @@
 import type { Topic__Output as Topic } from './generated/holdfast/v1/Topic';
 import type { TopicConfig } from './generated/holdfast/v1/TopicConfig';
 import { checkMessage, TopicService } from './api';
-import { check, checkInteger } from './checks';
+import { check, checkInteger, checkOptions } from './checks';
 import type { Cluster } from './cluster';
 import { hasReason } from './errors';
 
@@ -40,12 +40,16 @@ export class Topics {
     return topics;
   }
 
-  /** Changes the given settings. Null restores a default. */
-  async update(name: string, config: TopicConfig): Promise<Topic> {
+  /**
+   * Changes the given settings, all or none. Null restores a default.
+   * `moveKeys` accepts that new partitions move most keys, which then lose their order.
+   */
+  async update(name: string, config: TopicConfig, options: { moveKeys?: boolean } = {}): Promise<Topic> {
     check('name', name, 'string');
+    checkOptions(options, { moveKeys: 'boolean' });
     checkMessage('TopicConfig', config);
     const paths = Object.entries(config).flatMap(([key, value]) => (value === undefined ? [] : key.replace(/[A-Z]/g, '_$&').toLowerCase()));
-    return (await this.cluster.call(TopicService.UpdateTopic, () => ({ name, config, updateMask: { paths } }))).topic!;
+    return (await this.cluster.call(TopicService.UpdateTopic, () => ({ name, config, updateMask: { paths }, moveKeys: options.moveKeys }))).topic!;
   }
 
   /** Deletes the records of a partition before an offset. */

@@ -43,6 +43,13 @@ test('administers topics', async (t) => {
   await assert.rejects(topics.delete(topic), { reason: 'TOPIC_NOT_FOUND' });
 });
 
+test('moves keys only on request', async (t) => {
+  const { client: { topics }, topic } = await newTopic(t, ['a']);
+
+  await assert.rejects(topics.update(topic, { partitions: 2 }), { reason: 'INVALID_REQUEST', outcome: 'NOT_APPLIED' });
+  assert.equal((await topics.update(topic, { partitions: 2 }, { moveKeys: true })).config.partitions, 2);
+});
+
 test('refuses wrong options', async (t) => {
   for (const options of ['', 'host', 'host:0', 'http://host:1', { address: ADDRESS }, { user: 'anna' }, { addresses: ADDRESS, context: 'a' },
     { certificates: `${HOLDFAST_CERTIFICATES}/missing` }]) {

@@ -87,7 +87,7 @@ test('stays usable after a wait has timed out or was cancelled', async (t) => {
 });
 
 test('keeps the order of each key while partitions are added', async (t) => {
-  const { client, topic } = await newTopic(t);
+  const { client, topic } = await newTopic(t, [], { partitioner: 'PARTITIONER_RANGES' });
   async function* records() {
     for (const value of numbers(3000)) {
       if (value === '1000') await client.topics.update(topic, { partitions: 3 });

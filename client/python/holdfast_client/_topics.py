@@ -81,9 +81,13 @@ class BaseTopics:
             token = page.next_page_token
         return topics
 
-    def _update(self, name: str, **config: Unpack[TopicSettings]) -> Steps[Topic]:
-        """Changes only the given settings. None stands for the default."""
-        response = yield from self._call("UpdateTopic", name=name, config=config, update_mask={"paths": list(config)})
+    def _update(self, name: str, *, move_keys: bool = False, **config: Unpack[TopicSettings]) -> Steps[Topic]:
+        """Changes only the given settings, all or none. None stands for the default.
+
+        `move_keys` accepts that new partitions move most keys, which then lose their order.
+        """
+        mask = {"paths": list(config)}
+        response = yield from self._call("UpdateTopic", name=name, config=config, update_mask=mask, move_keys=move_keys)
         return _topic(response.topic)
 
     def _trim(self, name: str, partition: int, before_offset: int) -> Steps[int]:

@@ -21,7 +21,15 @@ class ProducerTest(WithTopic):
         self.assertIsNone(later.result().offset)
         self.assertTrue(later.result().schedule_id)
 
+    def test_moves_keys_only_on_request(self):
+        self.produce(range(1))
+        with self.assertRaisesRegex(Exception, "move_keys"):
+            self.client.topics.update(self.topic, partitions=2)
+        self.assertEqual(self.client.topics.update(self.topic, partitions=2, move_keys=True).partitions, 2)
+
     def test_keeps_the_order_of_keys_while_partitions_are_added(self):
+        self.topic += "-ranges"
+        self.client.topics.create(self.topic, partitioner="PARTITIONER_RANGES")
         with self.client.producer(self.topic, buffer_bytes=50_000) as producer:
             for number in range(2000):
                 producer.send(str(number), key=str(number % 20))

@@ -31,7 +31,7 @@ function streamRetention(stream) {
 }
 
 const exists = (config) => config.partitions !== undefined;
-const hasKafkaPartitioner = (config) => config.partitioner === 'KAFKA';
+export const hasRanges = (config) => exists(config) && config.partitioner !== 'KAFKA';
 const spanValue = (text) => (text ? span(seconds(text)) : '');
 const sizeValue = (number) => (Number(number) > 0 ? size(Number(number)) : '');
 const subjectsValue = (config) => (config.subjects ?? []).join(' ');
@@ -62,8 +62,8 @@ export const settingsFields = (config = {}) => html`
   <label class="check"><input type="checkbox" name="stampAppendTime" ?checked=${Boolean(config.stampAppendTime)}> Use the time of the append as the timestamp</label>
   <label class="check"><input type="checkbox" name="deduplicate" ?checked=${Boolean(config.deduplicate)}> Store each numbered record of a producer once</label>
   <label class="check"><input type="checkbox" name="partitioned" ?checked=${Boolean(config.partitioned)}> Always partitioned for Pulsar's clients</label>
-  <label class="check"><input type="checkbox" name="kafkaPartitioner" ?checked=${hasKafkaPartitioner(config)} ?disabled=${exists(config)}>
-    Place keys as Kafka's producers do (cannot be changed later)</label>`;
+  <label class="check"><input type="checkbox" name="ranges" ?checked=${hasRanges(config)} ?disabled=${exists(config)}>
+    Keep the order of keys when partitions are added (not for Kafka's producers; cannot be changed later)</label>`;
 
 /** The settings that differ from what the topic has, as a request needs them. The node reads durations and sizes as they were typed. */
 export function changedSettings(values, config = {}) {
@@ -86,8 +86,8 @@ export function changedSettings(values, config = {}) {
   set('subjects', subjects.join(' '), subjectsValue(config), subjects);
   set('compaction', Boolean(values.compact), Boolean(config.compaction), values.compact ? {} : null);
   ['stampAppendTime', 'deduplicate', 'partitioned'].forEach((name) => set(name, Boolean(values[name]), Boolean(config[name]), Boolean(values[name])));
-  if (!exists(config) && values.kafkaPartitioner) {
-    changed.partitioner = 'KAFKA';
+  if (!exists(config) && values.ranges) {
+    changed.partitioner = 'RANGES';
   }
   return changed;
 }

@@ -10,7 +10,7 @@ import { PartitionStates } from '../lib/partitions.js';
 import { produce } from '../lib/produce.js';
 import { badge, bar, empty, figure, table } from '../lib/table.js';
 import { tierSection } from '../lib/tier.js';
-import { changedSettings, deadLetterNote, produceHint, retention, settingsFields, settingsOptions } from '../lib/topic-settings.js';
+import { changedSettings, deadLetterNote, hasRanges, produceHint, retention, settingsFields, settingsOptions } from '../lib/topic-settings.js';
 
 /** @param {import('../lib/page.js').Page} page */
 export default function open(page) {
@@ -118,14 +118,18 @@ function change(topic, done) {
     title: `Change ${topic.name}`,
     fields: html`
       <label>Partitions <input name="partitions" type="number" required min=${topic.config.partitions} max="10000" .value=${String(topic.config.partitions)}></label>
+      ${hasRanges(topic.config) ? nothing : html`<label class="check"><input type="checkbox" name="moveKeys">
+        Accept that new partitions move most keys, which then lose their order</label>`}
       ${settingsFields(topic.config)}`,
     command: (values) => holdfast(['topic', 'update', topic.name], values.partitions === undefined ? {} : {
       partitions: changed(values).partitions,
+      'move-keys': Boolean(values.moveKeys),
       ...settingsOptions(changed(values)),
     }),
     action: 'Change',
     run: async (values) => {
-      await call('PATCH', path`/v1/topics/${topic.name}`, { query: { expectedVersion: topic.version }, body: changed(values) });
+      const query = { expectedVersion: topic.version, ...(values.moveKeys && { moveKeys: true }) };
+      await call('PATCH', path`/v1/topics/${topic.name}`, { query, body: changed(values) });
       done();
     },
   });

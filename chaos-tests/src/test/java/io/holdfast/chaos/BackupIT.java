@@ -8,6 +8,7 @@ import io.holdfast.client.DeadLetters;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.PartitionDescription;
 import io.holdfast.client.PartitionKeys;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -114,7 +115,14 @@ class BackupIT {
         Path folder = temporary.resolve("grown");
         try (HoldfastClient client = from.connect();
                 HoldfastClient restored = to.connect()) {
-            client.topics().create("grown", 1, 1);
+            client.topics()
+                    .create(
+                            "grown",
+                            TopicConfig.builder()
+                                    .partitions(1)
+                                    .replicas(1)
+                                    .partitioner(Partitioner.RANGES)
+                                    .build());
             count(client, 0, 100);
             Instant before = Instant.now();
             Thread.sleep(5); // times are in milliseconds

@@ -9,10 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.util.Durations;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.SeekTarget;
+import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.client.Transaction;
 import io.holdfast.consensus.Refusal;
@@ -159,7 +161,12 @@ class ConsumeStreamIT extends HealthyCluster {
 
     @Test
     void shouldKeepEachKeyInOrderOverSplitsAndAbortedRecords() {
-        RecordProducer producer = fill("grown", 1, 200);
+        client.topics()
+                .create(
+                        "grown",
+                        TopicConfig.builder().partitioner(Partitioner.RANGES).build());
+        RecordProducer producer = new RecordProducer(cluster, "grown");
+        producer.store(records(numbered(0, 200)));
         try (Producer other = client.newTransactionalProducer("aborts");
                 Transaction transaction = other.beginTransaction()) {
             transaction

@@ -12,6 +12,7 @@ import io.holdfast.client.GroupConsumer;
 import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Topics get more partitions while they are written and read, and every reader still gets each key's records in order. */
+/** Topics with ranges get more partitions while they are written and read, and every reader still gets each key's records in order. */
 class GrowthIT extends HealthyCluster {
     private static final int NODES = 3;
     private static final int KEYS = 60;
@@ -58,6 +59,17 @@ class GrowthIT extends HealthyCluster {
     @BeforeAll
     static void start() throws Exception {
         share(NODES, TestCluster.SMALL_LOGS);
+    }
+
+    private static void create(String topic, int partitions) {
+        client.topics()
+                .create(
+                        topic,
+                        TopicConfig.builder()
+                                .partitions(partitions)
+                                .replicas(NODES)
+                                .partitioner(Partitioner.RANGES)
+                                .build());
     }
 
     private static void grow(String topic, int partitions) {
@@ -167,7 +179,7 @@ class GrowthIT extends HealthyCluster {
     }
 
     private static void growAndKill(EmbeddedCluster cluster, HoldfastClient client) throws Exception {
-        client.topics().create("grows", 2, 3);
+        create("grows", 2);
         Seen live = new Seen();
         int sent;
         try (Reader reader =
@@ -213,7 +225,7 @@ class GrowthIT extends HealthyCluster {
     /** One group reads while the topic grows, another begins when it has, with everything still to read. */
     @Test
     void shouldKeepTheOrderOfKeysForConsumerGroups() throws Exception {
-        client.topics().create("flows", 2, 3);
+        create("flows", 2);
         Counting counting = new Counting(client, "flows", ProducerSettings.DEFAULT, 2);
         try (StreamReaders live = new StreamReaders("flow-readers", "flows")) {
             try (counting) {
@@ -278,7 +290,7 @@ class GrowthIT extends HealthyCluster {
     /** Order is not promised then, but each record is stored, and here once, since no connection breaks. */
     @Test
     void shouldLoseNothingOfWhoDoesWithoutSequences() throws Exception {
-        client.topics().create("loose", 1, 3);
+        create("loose", 1);
         Counting counting = new Counting(
                 client, "loose", ProducerSettings.builder().idempotent(false).build(), 2);
         try (counting) {
@@ -298,7 +310,7 @@ class GrowthIT extends HealthyCluster {
 
     @Test
     void shouldKeepTheOrderOfKeysForQueueGroups() throws Exception {
-        client.topics().create("jobs", 1, 3);
+        create("jobs", 1);
         client.queueGroups()
                 .create(
                         "jobs",
@@ -328,7 +340,7 @@ class GrowthIT extends HealthyCluster {
     /** For a client that does not retry, the node chooses the partition, and chooses again if keys have moved. */
     @Test
     void shouldPlaceSingleRecordsByTheKeysOfTheMoment() {
-        client.topics().create("singles", 1, 3);
+        create("singles", 1);
         var node = LogServiceGrpc.newBlockingStub(cluster.channel(2)).withDeadlineAfter(120, TimeUnit.SECONDS);
         CompletableFuture<Void> growth = new CompletableFuture<>();
         int requests = 0;
@@ -358,7 +370,7 @@ class GrowthIT extends HealthyCluster {
 
     @Test
     void shouldRefuseWhatWasPlacedByOldKeysAndNothingElse() {
-        client.topics().create("strict", 1, 3);
+        create("strict", 1);
         int leader = cluster.leaderOf(client, "strict", 0);
         var stub = LogServiceGrpc.newBlockingStub(cluster.channel(leader)).withDeadlineAfter(120, TimeUnit.SECONDS);
         PublishRequest toZero = PublishRequest.newBuilder()
@@ -395,7 +407,7 @@ class GrowthIT extends HealthyCluster {
 
     @Test
     void shouldSayWhatCannotBe() {
-        client.topics().create("shrinks", 3, 3);
+        create("shrinks", 3);
         assertThatThrownBy(() -> grow("shrinks", 2)).hasMessageContaining("their number cannot decrease");
         client.topics()
                 .create(

@@ -2,6 +2,7 @@ package io.holdfast.chaos;
 
 import io.grpc.StatusRuntimeException;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.v1.GetTopicRequest;
@@ -26,6 +27,7 @@ public final class HomeTopics {
                                 .partitions(partitions)
                                 .replicas(replicas)
                                 .subjects(subjects)
+                                .partitioner(Partitioner.RANGES) // so that it can grow
                                 .build());
         client.topics().offsets(topic, Position.latest()); // waits for the leaders
         awaitMetadata(cluster, topic);

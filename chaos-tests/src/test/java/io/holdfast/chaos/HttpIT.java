@@ -146,7 +146,7 @@ class HttpIT extends HealthyCluster {
 
     @Test
     void shouldKeepTheOrderOfKeysThatMoveToNewPartitions() throws IOException {
-        ok(http.post(1, "/v1/topics", "{\"name\":\"grown\"}"));
+        ok(http.post(1, "/v1/topics", "{\"name\":\"grown\",\"config\":{\"partitioner\":\"RANGES\"}}"));
         publishForKeys("grown", 0);
         ok(http.send("PATCH", 1, "/v1/topics/grown", "application/json", "{\"partitions\":4}"));
         cluster.await("the new partitions", RunningCluster.PATIENCE, () -> {

@@ -139,7 +139,13 @@ class KafkaTopicSettingsIT extends KafkaCluster {
                         .config()
                         .partitioner())
                 .isEqualTo(Partitioner.KAFKA);
-        client.topics().create("native", 2, 1);
+        client.topics()
+                .create(
+                        "native",
+                        TopicConfig.builder()
+                                .partitions(2)
+                                .partitioner(Partitioner.RANGES)
+                                .build());
         alter("native", "segment.ms", "1000", false);
         assertThatThrownBy(() -> client.topics().update("native", config -> config.partitioner(Partitioner.KAFKA)))
                 .hasMessageContaining("create a new topic");

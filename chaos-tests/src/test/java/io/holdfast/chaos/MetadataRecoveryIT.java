@@ -9,9 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.client.ClientSettings;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.NodeDescription;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
 import java.io.IOException;
 import java.util.List;
@@ -26,7 +28,14 @@ class MetadataRecoveryIT {
         try (TestCluster cluster = TestCluster.start(3, List.of());
                 HoldfastClient client = cluster.connect();
                 Producer running = client.newProducer()) {
-            client.topics().create("kept", 1, 3);
+            client.topics()
+                    .create(
+                            "kept",
+                            TopicConfig.builder()
+                                    .partitions(1)
+                                    .replicas(3)
+                                    .partitioner(Partitioner.RANGES)
+                                    .build());
             send(running, "kept");
             cluster.awaitCaughtUp(client, 2, "kept", 0, 10, PATIENCE);
             cluster.awaitCaughtUp(client, 3, "kept", 0, 10, PATIENCE);

@@ -23,6 +23,7 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.MirrorAdmin;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -77,7 +78,15 @@ class MirrorIT {
 
     @Test
     void shouldCopyRecordsSettingsSplitsAndTrimsWithTwoMirrors() throws Exception {
-        first.client().topics().create("orders", 1, 1);
+        first.client()
+                .topics()
+                .create(
+                        "orders",
+                        TopicConfig.builder()
+                                .partitions(1)
+                                .replicas(1)
+                                .partitioner(Partitioner.RANGES)
+                                .build());
         first.send("orders", "a", "b", "c");
         try (Producer producer = first.client().newTransactionalProducer("aborter");
                 Transaction aborted = producer.beginTransaction()) {

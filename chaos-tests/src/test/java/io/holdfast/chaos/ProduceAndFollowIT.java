@@ -110,7 +110,7 @@ class ProduceAndFollowIT extends HealthyCluster {
         ProduceRequest request = producer.next(records);
         List<ProduceResult> lost = producer.retry(1, request).getResultsList();
 
-        client.topics().update(topic, config -> config.partitions(5));
+        client.topics().updateMovingKeys(topic, config -> config.partitions(5));
         List<ProduceResult> again = producer.accept(producer.retry(3, request));
 
         assertThat(again)
@@ -122,7 +122,7 @@ class ProduceAndFollowIT extends HealthyCluster {
 
     @Test
     void shouldKeepEachKeyInOrderWhileAttemptsRaceWithSplits() {
-        RecordProducer producer = create("racing", partitions(1));
+        RecordProducer producer = create("racing", partitions(1).partitioner(Partitioner.RANGES));
         CompletableFuture<List<String>> followed =
                 CompletableFuture.supplyAsync(() -> read(3, all("racing").setStopAtEnd(false), 3_000));
         CompletableFuture<?> growth = CompletableFuture.completedFuture(null);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.DeadLetters;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -39,7 +40,14 @@ class SplitQueuesIT extends HealthyCluster {
     }
 
     private static void createWithGroup(String topic, QueueOrder order) {
-        client.topics().create(topic, 1, 3);
+        client.topics()
+                .create(
+                        topic,
+                        TopicConfig.builder()
+                                .partitions(1)
+                                .replicas(3)
+                                .partitioner(Partitioner.RANGES)
+                                .build());
         client.queueGroups()
                 .create(
                         topic,

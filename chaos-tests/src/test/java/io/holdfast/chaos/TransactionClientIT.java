@@ -11,6 +11,7 @@ import io.holdfast.client.GroupConsumer;
 import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
@@ -295,7 +296,14 @@ class TransactionClientIT {
 
     @Test
     void shouldStoreEachRecordOnceWhileAPartitionIsSplit() {
-        client.topics().create("growing", 1, 3);
+        client.topics()
+                .create(
+                        "growing",
+                        TopicConfig.builder()
+                                .partitions(1)
+                                .replicas(3)
+                                .partitioner(Partitioner.RANGES)
+                                .build());
         int sent = 0;
         try (Producer producer = producer("growing", LONG)) {
             for (boolean wasSplit = false; !wasSplit; sent += 10) {

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,8 @@ final class TopicCommand extends CommandGroup {
             @Option(
                             names = {"-r", "--replicas"},
                             converter = Arguments.FromOne.class,
-                            description = "Copies of each partition: 1, 3 or 5. Default: 3, or 1 on a single node.")
+                            description =
+                                    "Copies of each partition: 1, 3 or 5. Default: 3, or 1 until the cluster has three nodes.")
                     @Nullable
                     Integer replicas,
             @Mixin TopicOptions options) {
@@ -64,10 +66,10 @@ final class TopicCommand extends CommandGroup {
 
     @Command(
             description = {
-                "Changes the settings of a topic. Settings that are not given stay as they are.",
-                "New replicas are copied in the background: see holdfast node list. A new partition takes over half"
-                        + " of the keys of an existing one. Readers, consumer groups and ordered queue groups still"
-                        + " get the records of each key in order. With Kafka's partitioner, most keys move and lose their order."
+                "Changes the settings of a topic. It makes all changes or none. Settings that are not given stay as they are.",
+                "New replicas are copied in the background: see holdfast node list. A topic that has had records gets more"
+                        + " partitions only with --move-keys, unless it was created with --partitioner ranges. Then readers,"
+                        + " consumer groups and ordered queue groups still get the records of each key in order."
             })
     int update(
             @Mixin ConnectOptions connect,
@@ -84,9 +86,14 @@ final class TopicCommand extends CommandGroup {
                             description = "Copies of each partition: 1, 3 or 5.")
                     @Nullable
                     Integer replicas,
+            @Option(
+                            names = "--move-keys",
+                            description = "Accept that new partitions move most keys away from their older records."
+                                    + " These keys lose their order, and compaction keeps their old values.")
+                    boolean moveKeys,
             @Mixin TopicOptions options) {
         try (HoldfastClient client = connect.connect()) {
-            Topic updated = client.topics().update(topic, config -> {
+            Consumer<TopicConfig.Builder> change = config -> {
                 TopicConfig before = config.build();
                 if (options.applyTo(config).build().partitioner() != before.partitioner()) {
                     throw new ConfigException("create a new topic for another partitioner: it cannot be changed");
@@ -97,7 +104,10 @@ final class TopicCommand extends CommandGroup {
                 if (replicas != null) {
                     config.replicas(replicas);
                 }
-            });
+            };
+            Topic updated = moveKeys
+                    ? client.topics().updateMovingKeys(topic, change)
+                    : client.topics().update(topic, change);
             Output.line(topic + ": " + updated.config().partitions() + " partitions, "
                     + updated.config().replicas() + " replicas" + TopicOptions.text(updated.config()));
         }

@@ -194,9 +194,9 @@ public final class TopicOptions {
 
     @Option(
             names = "--partitioner",
-            description =
-                    "How a key chooses its partition; it cannot be changed later. ranges: new partitions keep the"
-                            + " order of each key. kafka: as Kafka's producers, for topics that they write to. Default: ranges.")
+            description = "How a key chooses its partition; it cannot be changed later. kafka: as Kafka's producers do."
+                    + " ranges: new partitions keep the order of each key, but Kafka's producers must not write keys."
+                    + " Default: kafka.")
     @Nullable
     Keys partitioner;
 
@@ -418,8 +418,8 @@ public final class TopicOptions {
 
     private static String textOfNewRecords(TopicConfig config) {
         StringBuilder text = new StringBuilder();
-        if (config.partitioner() == Partitioner.KAFKA) {
-            text.append(", Kafka's partitioner");
+        if (config.partitioner() == Partitioner.RANGES && config.partitions() > 1) {
+            text.append(", keys in ranges");
         }
         if (config.maxMessageBytes() != null) {
             text.append(", batches of at most ")

@@ -132,22 +132,9 @@ class DocumentedTasksTest {
             }
             for (String command : commands) {
                 run(command, node);
-                if (command.contains("topic update") && command.contains("--partitions")) {
-                    awaitSplit(node);
-                }
             }
         }
         return commands.size();
-    }
-
-    /** A backup is refused until the new partition has its keys. */
-    private static void awaitSplit(EmbeddedNode node) throws InterruptedException {
-        try (HoldfastClient client = node.connect()) {
-            while (client.topics().partitions("orders").stream()
-                    .noneMatch(one -> one.keys().split() != null)) {
-                Thread.sleep(20);
-            }
-        }
     }
 
     private static List<String> commands(String page) throws IOException {

@@ -8,6 +8,7 @@ import io.holdfast.client.ErrorReason;
 import io.holdfast.client.GroupSnapshot;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -212,7 +213,7 @@ class GroupSnapshotsTest {
 
     @Test
     void shouldHaveAllRecordsOfLaterPartitionsAndKeepThemBeyondTheirAge() throws InterruptedException {
-        given("grown", TopicConfig.builder());
+        given("grown", TopicConfig.builder().partitioner(Partitioner.RANGES));
         client.snapshots().create("grown", "grown", "g");
         client.topics().update("grown", config -> config.partitions(2));
         await(() -> client.topics().partitions("grown").stream()

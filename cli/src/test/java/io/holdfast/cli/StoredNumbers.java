@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.NumberedProducer;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.QueueGroupConfig;
@@ -21,6 +22,7 @@ record StoredNumbers(HoldfastClient client, String topic) {
     private static final TopicConfig CONFIG = TopicConfig.builder()
             .partitions(1)
             .replicas(1)
+            .partitioner(Partitioner.RANGES)
             .partitioned(true)
             .deduplicate(true)
             .settled(SettledRetention.INTEREST)

@@ -129,7 +129,7 @@ public final class MirrorAdmin {
     public static byte[] definition(
             TopicConfig config, List<PartitionKeys> keys, boolean deadLetters, byte @Nullable [] entry) {
         TopicDefinition.Builder definition = TopicDefinition.newBuilder()
-                .setConfig(TopicMessages.toProto(config).toBuilder().clearReplicas())
+                .setConfig(TopicMessages.toDefinition(config))
                 .addAllKeys(keys.stream().map(TopicMessages::toProto).toList())
                 .setDeadLetters(deadLetters);
         if (entry != null) {

@@ -37,7 +37,7 @@ public final class TopicAdmin {
      * Creates a topic. Returns when its partitions accept records.
      *
      * @param partitions 0 for 1
-     * @param replicas 0 for 3, or for 1 in a cluster of one node
+     * @param replicas 0 for 3, or for 1 until the cluster has three nodes
      * @throws HoldfastException TOPIC_EXISTS if there is a topic with this name
      */
     public Topic create(String name, int partitions, int replicas) {
@@ -76,15 +76,27 @@ public final class TopicAdmin {
 
     /**
      * Changes some settings of a topic and leaves the others as they are: {@code update("orders", config ->
-     * config.retainFor(Duration.ofDays(7)))}.
+     * config.retainFor(Duration.ofDays(7)))}. It makes all changes, or none.
      */
     public Topic update(String name, Consumer<TopicConfig.Builder> change) {
+        return update(name, change, false);
+    }
+
+    /**
+     * Like {@link #update(String, Consumer)}, but also adds partitions to a topic with {@link Partitioner#KAFKA} that has had records. Most
+     * keys then leave their older records behind: they lose their order, and compaction keeps their old values.
+     */
+    public Topic updateMovingKeys(String name, Consumer<TopicConfig.Builder> change) {
+        return update(name, change, true);
+    }
+
+    private Topic update(String name, Consumer<TopicConfig.Builder> change, boolean moveKeys) {
         while (true) {
             Topic before = get(name, true);
             TopicConfig.Builder config = before.config().toBuilder();
             change.accept(config);
             try {
-                return update(before, config.build());
+                return update(before, config.build(), moveKeys);
             } catch (HoldfastException e) {
                 if (e.reason() != ErrorReason.VERSION_MISMATCH) {
                     throw e;
@@ -94,7 +106,7 @@ public final class TopicAdmin {
         }
     }
 
-    private Topic update(Topic before, TopicConfig config) {
+    private Topic update(Topic before, TopicConfig config, boolean moveKeys) {
         io.holdfast.v1.TopicConfig wanted = TopicMessages.toProto(config);
         FieldMask changed = TopicMessages.difference(TopicMessages.toProto(before.config()), wanted);
         return changed.getPathsCount() == 0
@@ -104,6 +116,7 @@ public final class TopicAdmin {
                         .setExpectedVersion(before.version())
                         .setConfig(wanted)
                         .setUpdateMask(changed)
+                        .setMoveKeys(moveKeys)
                         .build());
     }
 
@@ -111,8 +124,7 @@ public final class TopicAdmin {
      * Replaces the configuration of a topic. If it keeps fewer records than before, others are deleted within seconds. Replicas are created
      * or deleted in the background. See {@link Partitioner} for the keys of new partitions.
      *
-     * @param config must not have fewer partitions than before. 0 keeps the number of partitions, and the default partitioner keeps
-     *     that of the topic
+     * @param config must not have fewer partitions than before. 0 keeps the number of partitions
      */
     public Topic update(String name, TopicConfig config) {
         return update(replacement(name, config).build());

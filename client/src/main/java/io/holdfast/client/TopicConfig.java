@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Use the builder: new settings are not in older constructors.
  *
  * @param partitions 1 to 10,000; 0 for 1. It can be raised later, but not lowered
- * @param replicas copies of each partition, on as many nodes: 1, 3 or 5. 0 for 3, or for 1 in a cluster of one node
+ * @param replicas copies of each partition, on as many nodes: 1, 3 or 5. 0 for 3, or for 1 until the cluster has three nodes
  * @param retainFor records older than this are deleted; at least 1 s. null: no limit
  * @param retainBytes when a partition is larger than this many bytes its oldest records are deleted. 0: no limit
  * @param settled whether records are deleted after all groups have processed them
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param compaction of the records with the same key only the last one is kept. null: all are kept
  * @param publishBytesPerSecond bytes of new records that each partition accepts per second, as they are sent. More is refused with
  *     QUOTA_EXCEEDED. 0: no limit
- * @param partitioner how a key chooses its partition. It cannot be changed later
+ * @param partitioner how a key chooses its partition. It cannot be changed later. null: Kafka's, or in an update: it stays
  * @param maxMessageBytes largest batch of new records, as it is sent. null: the limits of the nodes
  * @param stampAppendTime each new record gets the time at which its leader accepted it as its timestamp
  * @param timestampBeforeMax a record is refused if its timestamp is more than this before the leader's clock. null: no limit
@@ -56,7 +56,7 @@ public record TopicConfig(
         @Nullable Duration dedupWindow,
         @Nullable Compaction compaction,
         long publishBytesPerSecond,
-        Partitioner partitioner,
+        @Nullable Partitioner partitioner,
         @Nullable Integer maxMessageBytes,
         boolean stampAppendTime,
         @Nullable Duration timestampBeforeMax,
@@ -127,7 +127,7 @@ public record TopicConfig(
         private @Nullable Duration dedupWindow;
         private @Nullable Compaction compaction;
         private long publishBytesPerSecond;
-        private Partitioner partitioner = Partitioner.RANGES;
+        private @Nullable Partitioner partitioner;
         private @Nullable Integer maxMessageBytes;
         private boolean stampAppendTime;
         private @Nullable Duration timestampBeforeMax;
@@ -194,7 +194,7 @@ public record TopicConfig(
             return this;
         }
 
-        public Builder partitioner(Partitioner partitioner) {
+        public Builder partitioner(@Nullable Partitioner partitioner) {
             this.partitioner = partitioner;
             return this;
         }

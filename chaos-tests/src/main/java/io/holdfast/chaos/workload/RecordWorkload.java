@@ -3,6 +3,8 @@ package io.holdfast.chaos.workload;
 import io.holdfast.chaos.check.KeyOrderChecker;
 import io.holdfast.chaos.environment.Environment;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.Partitioner;
+import io.holdfast.client.TopicConfig;
 import io.holdfast.v1.ReadConsistency;
 import io.holdfast.v1.RecordServiceGrpc;
 import io.holdfast.v1.RecordServiceGrpc.RecordServiceBlockingV2Stub;
@@ -50,7 +52,8 @@ public final class RecordWorkload extends Workload {
 
     @Override
     public void prepare() {
-        createTopic(topic(), PARTITIONS_AT_FIRST);
+        createTopic(
+                topic(), TopicConfig.builder().partitions(PARTITIONS_AT_FIRST).partitioner(Partitioner.RANGES));
     }
 
     @Override

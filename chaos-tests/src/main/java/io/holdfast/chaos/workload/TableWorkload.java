@@ -6,6 +6,7 @@ import io.holdfast.chaos.environment.Environment;
 import io.holdfast.chaos.history.Event.Type;
 import io.holdfast.client.Compaction;
 import io.holdfast.client.HoldfastException;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ReadMode;
@@ -59,6 +60,7 @@ public final class TableWorkload extends Workload {
                 TOPIC,
                 TopicConfig.builder()
                         .partitions(PARTITIONS)
+                        .partitioner(Partitioner.RANGES)
                         .compaction(Compaction.builder()
                                 .after(AFTER)
                                 .within(Duration.ofSeconds(1))

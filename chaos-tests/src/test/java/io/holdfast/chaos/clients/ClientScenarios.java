@@ -8,6 +8,8 @@ import io.holdfast.chaos.environment.ProcessEnvironment;
 import io.holdfast.chaos.environment.Sandbox;
 import io.holdfast.client.ClientSettings;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Partitioner;
+import io.holdfast.client.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +76,14 @@ final class ClientScenarios {
 
     /** A fault lasts until all clients have made progress without the node. */
     private void run(Path folder, boolean isLong) throws Exception {
-        admin.topics().create(AllClients.TOPIC, partitions, NODES);
+        admin.topics()
+                .create(
+                        AllClients.TOPIC,
+                        TopicConfig.builder()
+                                .partitions(partitions)
+                                .replicas(NODES)
+                                .partitioner(Partitioner.RANGES)
+                                .build());
         clients.start("java", List.of());
         Packages.ofCheckout(folder).start(clients);
         step("start", () -> {});

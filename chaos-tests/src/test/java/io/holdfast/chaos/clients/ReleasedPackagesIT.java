@@ -3,6 +3,8 @@ package io.holdfast.chaos.clients;
 import io.holdfast.chaos.upgrade.Release;
 import io.holdfast.chaos.upgrade.ReleasedFiles;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Partitioner;
+import io.holdfast.client.TopicConfig;
 import io.holdfast.testing.HoldfastExtension;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -40,7 +42,14 @@ class ReleasedPackagesIT {
         packages.buildGoDriver();
 
         try (HoldfastClient admin = HoldfastClient.connect(NODE.address())) {
-            admin.topics().create(AllClients.TOPIC, 2, 1);
+            admin.topics()
+                    .create(
+                            AllClients.TOPIC,
+                            TopicConfig.builder()
+                                    .partitions(2)
+                                    .replicas(1)
+                                    .partitioner(Partitioner.RANGES)
+                                    .build());
             AllClients clients = new AllClients(
                     admin, NODE.address(), folder, 1, EnumSet.range(Driver.Role.PRODUCE, Driver.Role.WORK));
             packages.start(clients);

@@ -2,6 +2,7 @@ package io.holdfast.chaos.copies;
 
 import io.holdfast.client.Compaction;
 import io.holdfast.client.PartitionDescription;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
 import io.holdfast.client.ReceivedRecord;
 import io.holdfast.client.SettledRetention;
@@ -82,7 +83,8 @@ final class TopicPart implements Part {
 
     private void create(Step step) {
         String name = step.unique(PREFIX);
-        TopicConfig.Builder config = TopicConfig.builder().partitions(1 + step.below(2));
+        TopicConfig.Builder config =
+                TopicConfig.builder().partitions(1 + step.below(2)).partitioner(Partitioner.RANGES);
         switch (step.below(7)) {
             case 0, 1 -> config.compaction(new Compaction(Duration.ZERO, Duration.ofSeconds(1), null));
             case 2 -> config.retainBytes(500 + step.below(2_000));

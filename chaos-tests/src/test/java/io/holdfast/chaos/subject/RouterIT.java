@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.holdfast.chaos.EmbeddedCluster;
 import io.holdfast.chaos.OnlyOnRatis;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -196,6 +197,7 @@ class RouterIT {
                                 .partitions(1)
                                 .replicas(replicas)
                                 .subjects(topic + ".>")
+                                .partitioner(Partitioner.RANGES)
                                 .build());
         // A node that has just started again may not have counted as available.
         for (int node = 1; node <= NODES; node++) {

@@ -14,6 +14,7 @@ import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.GroupConsumer;
 import io.holdfast.client.GroupConsumerSettings;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
@@ -304,7 +305,13 @@ class TransactionReadersIT {
     }
 
     private static String create(String topic, TopicConfig.Builder config) {
-        client.topics().create(topic, config.partitions(1).replicas(NODES).build());
+        client.topics()
+                .create(
+                        topic,
+                        config.partitions(1)
+                                .replicas(NODES)
+                                .partitioner(Partitioner.RANGES)
+                                .build());
         cluster.leaderOf(client, topic, 0);
         return topic;
     }

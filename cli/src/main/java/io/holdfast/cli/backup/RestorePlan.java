@@ -130,12 +130,12 @@ final class RestorePlan {
             throw notFromBackup(name, "it has another " + other);
         });
         if (choice.replicas() == null && planned.replicas() < saved.replicas()) {
-            notes.add("topic " + name + " gets " + planned.replicas() + " of its " + saved.replicas()
-                    + " replicas. When the cluster has enough nodes, use holdfast topic update --replicas");
+            notes.add(
+                    "topic " + name + " gets " + planned.replicas() + " of its " + saved.replicas()
+                            + " replicas. It gets up to 3 when the cluster grows; for more, use holdfast topic update --replicas");
+            config.replicas(0);
         }
-        return config.partitions(planned.partitions())
-                .replicas(planned.replicas())
-                .build();
+        return config.partitions(planned.partitions()).build();
     }
 
     /** A plan is checked as the creation of a topic by a client, which cannot choose the registry's name. */

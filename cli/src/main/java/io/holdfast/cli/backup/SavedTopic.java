@@ -9,6 +9,7 @@ import io.holdfast.client.MirrorAdmin;
 import io.holdfast.client.MirrorStatus;
 import io.holdfast.client.MirroredTopic;
 import io.holdfast.client.PartitionKeys;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.record.BackupSources;
@@ -21,12 +22,15 @@ import java.util.stream.IntStream;
 /**
  * A topic of a backup, as the source of a mirror would describe it under its new name.
  *
- * @param config the settings that it gets, with the number of its replicas
+ * @param config the settings that it gets, with the number of its replicas, or 0 for the cluster's default
  */
 record SavedTopic(TopicPart part, RestoreChoice choice, TopicConfig config) {
     /** The settings in the backup. */
     static TopicConfig settings(TopicPart topic) {
-        return ConfigText.merge(topic.settings(), TopicConfig.builder().build(), topic.name());
+        // Backups from before version 0.5 name no partitioner if it is that of ranges.
+        TopicConfig unnamed =
+                TopicConfig.builder().partitioner(Partitioner.RANGES).build();
+        return ConfigText.merge(topic.settings(), unnamed, topic.name());
     }
 
     String name() {

@@ -1,7 +1,6 @@
 package io.holdfast.cli.declare;
 
 import io.holdfast.cli.Positions;
-import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
 import io.holdfast.client.QueueOverflow;
 import io.holdfast.node.config.Choices;
@@ -32,8 +31,7 @@ import tools.jackson.databind.JsonNode;
 public final class ConfigText {
     private static final String NONE = "none";
     /** Values that are not written, because a new configuration has them. */
-    private static final List<Object> UNSET =
-            List.of(0, 0L, false, Map.of(), List.of(), Partitioner.RANGES, QueueOverflow.DROP_OLDEST);
+    private static final List<Object> UNSET = List.of(0, 0L, false, Map.of(), List.of(), QueueOverflow.DROP_OLDEST);
 
     private ConfigText() {}
 

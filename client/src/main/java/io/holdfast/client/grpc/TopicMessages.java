@@ -22,7 +22,7 @@ public final class TopicMessages {
     /** Names each setting, but those that the creation decides only if they are set. */
     public static FieldMask allSettings(TopicConfig config) {
         return mask(field -> switch (field.getNumber()) {
-            case io.holdfast.v1.TopicConfig.PARTITIONER_FIELD_NUMBER -> config.partitioner() != Partitioner.RANGES;
+            case io.holdfast.v1.TopicConfig.PARTITIONER_FIELD_NUMBER -> config.partitioner() == Partitioner.KAFKA;
             case io.holdfast.v1.TopicConfig.STREAM_FIELD_NUMBER -> config.stream() != null;
             case io.holdfast.v1.TopicConfig.EPHEMERAL_FIELD_NUMBER -> config.ephemeral();
             default -> true;
@@ -114,8 +114,8 @@ public final class TopicMessages {
                 .setStampAppendTime(config.stampAppendTime())
                 .putAllKafkaSettings(config.kafkaSettings())
                 .addAllSubjects(config.subjects());
-        if (config.partitioner() == Partitioner.KAFKA) {
-            proto.setPartitioner(io.holdfast.v1.Partitioner.PARTITIONER_KAFKA);
+        if (config.partitioner() != null) {
+            proto.setPartitioner(io.holdfast.v1.Partitioner.valueOf("PARTITIONER_" + config.partitioner()));
         }
         Optional.ofNullable(config.maxMessageBytes()).ifPresent(proto::setMaxMessageBytes);
         Optional.ofNullable(config.timestampBeforeMax())
@@ -148,6 +148,12 @@ public final class TopicMessages {
             proto.setCompaction(toProto(compaction));
         }
         return proto.build();
+    }
+
+    /** As a node describes the source of a mirror: without replicas, and without a value for ranges. */
+    public static io.holdfast.v1.TopicConfig toDefinition(TopicConfig config) {
+        io.holdfast.v1.TopicConfig.Builder proto = toProto(config).toBuilder().clearReplicas();
+        return (config.partitioner() == Partitioner.RANGES ? proto.clearPartitioner() : proto).build();
     }
 
     private static io.holdfast.v1.Compaction toProto(Compaction compaction) {

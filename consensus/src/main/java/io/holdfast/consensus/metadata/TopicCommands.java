@@ -32,6 +32,7 @@ final class TopicCommands {
             case DELETE_TOPIC -> commands.delete(command.getDeleteTopic());
             case ADD_PARTITIONS -> new TopicSplits(context).add(image, command.getAddPartitions());
             case CONFIRM_SPLITS -> new TopicSplits(context).confirm(image, command.getConfirmSplits());
+            case RAISE_REPLICAS -> DefaultReplicas.raise(image, context);
             default -> null;
         };
     }
@@ -70,6 +71,11 @@ final class TopicCommands {
         if (command.hasLeaderEpoch()) {
             topic = topic.toBuilder().setLeaderEpoch(command.getLeaderEpoch()).build();
         }
+        if (command.hasDefaultReplicas()) {
+            topic = topic.toBuilder()
+                    .setDefaultReplicas(command.getDefaultReplicas())
+                    .build();
+        }
         if (command.hasEntry()) {
             topic = topic.toBuilder().setEntry(command.getEntry()).build();
         }
@@ -94,6 +100,9 @@ final class TopicCommands {
         if (command.hasExpectedVersion() && command.getExpectedVersion() != existing.getVersion()) {
             context.refuse(MetadataResult.METADATA_RESULT_VERSION_MISMATCH);
             return image;
+        }
+        if (command.hasAddPartitions()) {
+            return growAndUpdate(command);
         }
         if (Topics.isWorkQueue(command.getConfig()) && image.groups().of(name).size() > 1) {
             context.refuse("delete all groups of '" + name + "' except one: a work queue has only one group");
@@ -137,6 +146,9 @@ final class TopicCommands {
                 .setDeduplicatesSince(deduplicatesSince(command.getConfig(), existing.getDeduplicatesSince()))
                 .setVersion(context.index())
                 .build();
+        if (replicas != existing.getReplicas() && image.supports(FeatureLevel.SIXTH)) {
+            topic = topic.toBuilder().setDefaultReplicas(false).build();
+        }
         if (command.getRecordsClaims()) {
             topic = SubjectClaims.recorded(
                     image,
@@ -147,6 +159,23 @@ final class TopicCommands {
         }
         context.reply().setTopic(topic);
         return image.with(context.index(), topics.with(topic), image.tier().with(topic));
+    }
+
+    private MetadataImage growAndUpdate(UpdateTopicCommand command) {
+        MetadataImage grown = new TopicSplits(context).add(image, command.getAddPartitions());
+        if (context.reply().getResult() != MetadataResult.METADATA_RESULT_DONE) {
+            return image;
+        }
+        MetadataImage updated = new TopicCommands(grown, context)
+                .update(command.toBuilder()
+                        .clearAddPartitions()
+                        .clearExpectedVersion()
+                        .build());
+        if (context.reply().getResult() != MetadataResult.METADATA_RESULT_DONE) {
+            context.events().clear();
+            return image;
+        }
+        return updated;
     }
 
     private long deduplicatesSince(TopicConfig config, long before) {

@@ -19,7 +19,7 @@ public final class AdminServices implements AutoCloseable {
             DiskFacts disk,
             Function<String, CompletableFuture<?>> afterDeletion) {
         engine = new EngineWatch(node, disk);
-        node.api().add(new TopicOperations(node, log.trims(), afterDeletion).service());
+        node.api().add(new TopicOperations(node, log, afterDeletion).service());
         node.api().add(new RouteOperations(node).service());
         node.api().add(new ClusterOperations(node, metadata, channels, disk, engine, log.holders()).service());
     }

@@ -18,6 +18,7 @@ import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.config.NodeConfig.Limits;
+import io.holdfast.node.log.LogServices;
 import io.holdfast.node.log.Trims;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
@@ -76,19 +77,19 @@ public final class TopicOperations {
     /** Removes what other services keep for a topic. */
     private final Function<String, CompletableFuture<?>> afterDeletion;
 
-    TopicOperations(NodeContext node, Trims trims, Function<String, CompletableFuture<?>> afterDeletion) {
+    TopicOperations(NodeContext node, LogServices log, Function<String, CompletableFuture<?>> afterDeletion) {
         this.afterDeletion = afterDeletion;
         this.state = node.state();
         this.metadata = node.metadata();
         this.access = node.access();
         this.headers = node.headers();
         this.forwarder = node.forwarder();
-        this.trims = trims;
+        this.trims = log.trims();
         this.executor = node.executor();
         this.timer = node.timer();
         this.limits = node.config().limits();
         this.memory = node.memory().state();
-        this.updates = new TopicUpdates(state, metadata, access, executor, limits, memory);
+        this.updates = new TopicUpdates(node, log);
     }
 
     /** The operations, by method. */
@@ -119,7 +120,7 @@ public final class TopicOperations {
                         request.getConfig().getReplicas(),
                         limits.partitionsPerTopicMax())
                 .toBuilder()
-                .setConfig(TopicSettings.checked(image, request.getConfig()))
+                .setConfig(TopicSettings.checked(image, TopicSettings.ofNew(request)))
                 .build();
         if (request.hasEntry()) {
             equal = equal.toBuilder()

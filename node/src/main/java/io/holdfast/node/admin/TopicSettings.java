@@ -8,6 +8,7 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.config.Units;
 import io.holdfast.v1.Compaction;
+import io.holdfast.v1.CreateTopicRequest;
 import io.holdfast.v1.Partitioner;
 import io.holdfast.v1.SettledRetention;
 import io.holdfast.v1.TopicConfig;
@@ -25,6 +26,23 @@ public final class TopicSettings {
     private static final int KAFKA_VALUE_CHARS_MAX = 4096;
 
     private TopicSettings() {}
+
+    /** The settings of a new topic. It places keys as Kafka's producers do, unless the request names a partitioner or ranges. */
+    static TopicConfig ofNew(CreateTopicRequest request) {
+        TopicConfig config = request.getConfig();
+        return config.getPartitioner() == Partitioner.PARTITIONER_UNSPECIFIED
+                        && request.getKeysCount() == 0
+                        && !request.getDeadLetters()
+                ? config.toBuilder()
+                        .setPartitioner(Partitioner.PARTITIONER_KAFKA)
+                        .build()
+                : config;
+    }
+
+    /** Stored topics and responses have no value for ranges, as in the versions in which those were the default. */
+    static Partitioner stored(Partitioner requested) {
+        return requested == Partitioner.PARTITIONER_RANGES ? Partitioner.PARTITIONER_UNSPECIFIED : requested;
+    }
 
     /**
      * Returns the settings as the metadata store them: without partitions and replicas.
@@ -57,8 +75,13 @@ public final class TopicSettings {
             throw Refusal.invalid("set timestamp_before_max and timestamp_after_max to 0 s to 1,000 years");
         }
         check(config.getKafkaSettingsMap());
-        FeatureLevel.requireFieldsOf(image, config);
-        return config.toBuilder().clearPartitions().clearReplicas().build();
+        TopicConfig stored = config.toBuilder()
+                .clearPartitions()
+                .clearReplicas()
+                .setPartitioner(stored(config.getPartitioner()))
+                .build();
+        FeatureLevel.requireFieldsOf(image, stored);
+        return stored;
     }
 
     /** Checks a new {@code max_message_bytes}. An earlier one may be above a limit that was lowered since. */

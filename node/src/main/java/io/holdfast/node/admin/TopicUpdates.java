@@ -3,26 +3,32 @@ package io.holdfast.node.admin;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.memory.StateMemory;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataSizes;
 import io.holdfast.consensus.metadata.SubjectClaims;
 import io.holdfast.consensus.metadata.TierRules;
+import io.holdfast.consensus.metadata.TopicKeys;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicUse;
+import io.holdfast.internal.v1.AddPartitionsCommand;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.UpdateTopicCommand;
 import io.holdfast.node.config.NodeConfig.Limits;
+import io.holdfast.node.log.LogServices;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.AccessControl;
+import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.ProjectEntries;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.UpdateMask;
 import io.holdfast.v1.ErrorReason;
+import io.holdfast.v1.Partitioner;
 import io.holdfast.v1.Topic;
 import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.UpdateTopicRequest;
@@ -31,8 +37,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Changes the settings of a topic that a request names. Writes them only if the topic has not changed since it was read; otherwise starts
- * again. Two updates of different settings therefore do not revert each other.
+ * Changes the settings of a topic that a request names, with one command: all or none. Writes them only if the topic has not changed since it
+ * was read; otherwise starts again. Two updates of different settings therefore do not revert each other.
  */
 final class TopicUpdates {
     private final ClusterState state;
@@ -41,47 +47,49 @@ final class TopicUpdates {
     private final Executor executor;
     private final Limits limits;
     private final StateMemory memory;
+    private final LogServices log;
 
-    TopicUpdates(
-            ClusterState state,
-            MetadataClient metadata,
-            AccessControl access,
-            Executor executor,
-            Limits limits,
-            StateMemory memory) {
-        this.state = state;
-        this.metadata = metadata;
-        this.access = access;
-        this.executor = executor;
-        this.limits = limits;
-        this.memory = memory;
+    TopicUpdates(NodeContext node, LogServices log) {
+        this.state = node.state();
+        this.metadata = node.metadata();
+        this.access = node.access();
+        this.executor = node.executor();
+        this.limits = node.config().limits();
+        this.memory = node.memory().state();
+        this.log = log;
+    }
+
+    /** A request that has passed the checks, for the topic as it was read. */
+    private record Change(MetadataImage image, TopicRow topic, TopicConfig wanted, MetadataCommand command) {
+        int addedPartitions() {
+            return wanted.getPartitions() - topic.getAssignmentsCount();
+        }
     }
 
     /** Completes with the topic after the update. */
     CompletableFuture<MetadataReply> run(RequestContext context, UpdateTopicRequest request) {
-        checkMask(request);
-        return metadata.current(context.left())
-                .thenComposeAsync(
-                        image -> grow(context, image, request)
-                                .thenComposeAsync(topic -> write(context, image, topic, request), executor),
-                        executor);
+        return prepare(context, request).thenComposeAsync(change -> write(context, change, request), executor);
     }
 
     /** Completes with the topic as it would be after the update. */
     CompletableFuture<Topic> plan(RequestContext context, UpdateTopicRequest request) {
+        return prepare(context, request)
+                .thenApply(change -> TopicOperations.toApi(change.topic).toBuilder()
+                        .setConfig(change.wanted)
+                        .build());
+    }
+
+    private CompletableFuture<Change> prepare(RequestContext context, UpdateTopicRequest request) {
         checkMask(request);
         return metadata.current(context.left())
-                .thenApplyAsync(
+                .thenComposeAsync(
                         image -> {
                             TopicRow topic = checked(context, image, request);
-                            TopicConfig wanted = wanted(topic, request);
-                            if (wanted.getPartitions() != topic.getAssignmentsCount()) {
-                                TopicPlan.grow(
-                                        image, state, topic, wanted.getPartitions(), limits.partitionsPerTopicMax());
-                            }
-                            return TopicOperations.toApi(topic).toBuilder()
-                                    .setConfig(wanted)
-                                    .build();
+                            Change change =
+                                    new Change(image, topic, wanted(topic, request), command(image, topic, request));
+                            return change.addedPartitions() == 0 || TopicKeys.hasRanges(topic) || request.getMoveKeys()
+                                    ? CompletableFuture.completedFuture(change)
+                                    : checkIsUnused(context, topic).thenApply(ok -> change);
                         },
                         executor);
     }
@@ -138,29 +146,7 @@ final class TopicUpdates {
         return topic;
     }
 
-    /** Adds partitions if the request has a higher number, which needs a separate command. */
-    private CompletableFuture<TopicRow> grow(RequestContext context, MetadataImage image, UpdateTopicRequest request) {
-        TopicRow topic = checked(context, image, request);
-        TopicConfig wanted = wanted(topic, request);
-        if (wanted.getPartitions() == topic.getAssignmentsCount()) {
-            return CompletableFuture.completedFuture(topic);
-        }
-        MetadataCommand command = MetadataCommand.newBuilder()
-                .setAddPartitions(
-                        TopicPlan.grow(image, state, topic, wanted.getPartitions(), limits.partitionsPerTopicMax()))
-                .build();
-        memory.grow(
-                StateKind.METADATA,
-                MetadataSizes.ofPartitions(
-                        image, wanted.getPartitions() - topic.getAssignmentsCount(), topic.getReplicas()));
-        return metadata.submit(command, context.left()).thenApply(reply -> {
-            TopicOperations.check(reply, request.getName());
-            return reply.getTopic();
-        });
-    }
-
-    private CompletableFuture<MetadataReply> write(
-            RequestContext context, MetadataImage image, TopicRow topic, UpdateTopicRequest request) {
+    private MetadataCommand command(MetadataImage image, TopicRow topic, UpdateTopicRequest request) {
         TopicConfig wanted = wanted(topic, request);
         UpdateTopicCommand.Builder update = UpdateTopicCommand.newBuilder()
                 .setName(request.getName())
@@ -171,9 +157,43 @@ final class TopicUpdates {
         if (request.hasEntry()) {
             update.setEntry(request.getEntry());
         }
-        MetadataCommand command =
-                MetadataCommand.newBuilder().setUpdateTopic(update).build();
-        return metadata.submit(command, context.left()).thenCompose(reply -> {
+        if (wanted.getPartitions() != topic.getAssignmentsCount()) {
+            AddPartitionsCommand growth =
+                    TopicPlan.grow(image, state, topic, wanted.getPartitions(), limits.partitionsPerTopicMax());
+            if (image.supports(FeatureLevel.SIXTH)) {
+                update.setAddPartitions(growth);
+            } else if (update.hasEntry()
+                    || update.getReplicas() != topic.getReplicas()
+                    || !update.getConfig().equals(topic.getConfig())) {
+                throw Refusal.invalid("add the partitions first, and then change the other settings:"
+                        + " both at once need feature level " + FeatureLevel.SIXTH);
+            } else {
+                return MetadataCommand.newBuilder().setAddPartitions(growth).build();
+            }
+        }
+        return MetadataCommand.newBuilder().setUpdateTopic(update).build();
+    }
+
+    /** Kafka's partitioner moves keys without a split, so no reader waits for their older records. */
+    private CompletableFuture<Void> checkIsUnused(RequestContext context, TopicRow topic) {
+        return log.ends(context, topic).thenAccept(ends -> {
+            if (ends.stream().anyMatch(end -> end > 0)) {
+                throw Refusal.invalid(
+                        "accept that keys move with --move-keys (move_keys in the API), or create a larger topic: '"
+                                + topic.getName()
+                                + "' has Kafka's partitioner, so most keys would leave their older records behind."
+                                + " They would lose their order, and compaction would keep their old values");
+            }
+        });
+    }
+
+    private CompletableFuture<MetadataReply> write(RequestContext context, Change change, UpdateTopicRequest request) {
+        if (change.addedPartitions() > 0) {
+            memory.grow(
+                    StateKind.METADATA,
+                    MetadataSizes.ofPartitions(change.image, change.addedPartitions(), change.topic.getReplicas()));
+        }
+        return metadata.submit(change.command, context.left()).thenCompose(reply -> {
             if (reply.getResult() == MetadataResult.METADATA_RESULT_VERSION_MISMATCH) {
                 return request.getExpectedVersion() == 0
                         ? run(context, request)
@@ -184,7 +204,7 @@ final class TopicUpdates {
         });
     }
 
-    /** The settings of a topic after the update. Numbers that are 0 in the request stay unchanged. */
+    /** The settings of a topic after the update. The partitions, replicas and partitioner stay if they are 0 in the request. */
     static TopicConfig wanted(TopicRow topic, UpdateTopicRequest request) {
         TopicConfig before = TopicOperations.toApi(topic).getConfig();
         TopicConfig.Builder after = before.toBuilder();
@@ -197,6 +217,11 @@ final class TopicUpdates {
         }
         if (after.getReplicas() == 0) {
             after.setReplicas(before.getReplicas());
+        }
+        if (after.getPartitioner() == Partitioner.PARTITIONER_UNSPECIFIED) {
+            after.setPartitioner(before.getPartitioner());
+        } else if (after.getPartitioner() != Partitioner.UNRECOGNIZED) {
+            after.setPartitioner(TopicSettings.stored(after.getPartitioner()));
         }
         return after.build();
     }

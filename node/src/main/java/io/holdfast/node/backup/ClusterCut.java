@@ -212,6 +212,9 @@ final class ClusterCut {
         TopicCut.Builder cut = TopicCut.newBuilder()
                 .setTopic(TopicOperations.toApi(topic))
                 .putAllFormerSubjects(FormerSubjects.of(topic));
+        if (topic.getDefaultReplicas() && topic.getReplicas() == 1) {
+            cut.getTopicBuilder().getConfigBuilder().clearReplicas(); // a restore takes the default of its cluster
+        }
         if (TopicRole.DELETED.isOf(topic)) {
             cut.setDeleted(true)
                     .getTopicBuilder()

@@ -1,5 +1,6 @@
 package io.holdfast.node.placement;
 
+import io.holdfast.consensus.metadata.DefaultReplicas;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.consensus.raft.GroupId;
@@ -7,6 +8,7 @@ import io.holdfast.consensus.raft.Peer;
 import io.holdfast.internal.v1.ChangeReplicasCommand;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.internal.v1.RaiseReplicasCommand;
 import io.holdfast.internal.v1.RemoveNodeCommand;
 import io.holdfast.internal.v1.ReplicaChange;
 import io.holdfast.node.metadata.ClusterState;
@@ -104,7 +106,11 @@ public final class Controller {
         members.keepMetadata(metadata.group(), voters, () -> metadata.nudge(self));
         if (!submitting && nanoClock.getAsLong() - plannedAt > PLAN_NANOS) {
             plannedAt = nanoClock.getAsLong();
-            if (!change(image)) {
+            if (DefaultReplicas.isDue(image)) {
+                submit(MetadataCommand.newBuilder()
+                        .setRaiseReplicas(RaiseReplicasCommand.getDefaultInstance())
+                        .build());
+            } else if (!change(image)) {
                 remove(image);
             }
         }

@@ -1,6 +1,8 @@
 package io.holdfast.node.placement;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.DefaultReplicas;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicSplits;
@@ -30,7 +32,6 @@ public final class TopicPlan {
     /** Stands for the queue group of a restored dead-letter topic. */
     private static final long RESTORED_GROUP = Long.MAX_VALUE;
 
-    private static final int REPLICAS_DEFAULT = 3;
     private static final List<NodeState> NOT_ACTIVE =
             List.of(NodeState.NODE_STATE_CORDONED, NodeState.NODE_STATE_DRAINING, NodeState.NODE_STATE_REMOVING);
 
@@ -39,7 +40,7 @@ public final class TopicPlan {
     /**
      * @param image the current metadata; nodes that it does not contain get no replicas
      * @param nodesMeant intended number of nodes in the cluster. Nodes that have not joined yet count for the default number of replicas,
-     *     so that a topic created early does not permanently have a single copy
+     *     so that a topic created early does not begin with a single copy
      * @param state says which nodes answer, and how full their disks are
      * @param partitions 0 for the default
      * @param replicas 0 for the default
@@ -84,17 +85,20 @@ public final class TopicPlan {
         }
         int copies = replicas == 0 ? defaultReplicas(image, nodesMeant) : replicas;
         checkReplicas(copies, image);
-        return withEpoch(image, name)
+        CreateTopicCommand.Builder command = withEpoch(image, name)
                 .setName(name)
                 .setReplicas(copies)
-                .addAllAssignments(place(image, state, count, copies))
-                .build();
+                .addAllAssignments(place(image, state, count, copies));
+        if (image.supports(FeatureLevel.SIXTH)) {
+            command.setDefaultReplicas(replicas == 0);
+        }
+        return command.build();
     }
 
     /** @param nodesMeant see {@link #plan} */
     public static int defaultReplicas(MetadataImage image, int nodesMeant) {
         int nodes = Math.max(nodesMeant, image.nodes().size());
-        return Math.min(REPLICAS_DEFAULT, nodes % 2 == 0 ? nodes - 1 : nodes);
+        return Math.min(DefaultReplicas.COUNT, nodes % 2 == 0 ? nodes - 1 : nodes);
     }
 
     public static boolean permitsLocalLimits(MetadataImage image) {

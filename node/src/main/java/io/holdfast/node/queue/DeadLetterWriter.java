@@ -61,7 +61,9 @@ final class DeadLetterWriter {
             throw Refusal.of(ErrorReason.ERROR_REASON_TOPIC_NOT_FOUND, "the topic was deleted");
         }
         // Nodes may have been removed since the source was created.
-        int replicas = source.getReplicas() <= image.nodes().size() ? source.getReplicas() : 0;
+        boolean isChosen = !source.getDefaultReplicas()
+                && source.getReplicas() <= image.nodes().size();
+        int replicas = isChosen ? source.getReplicas() : 0;
         CreateTopicCommand.Builder topic = plan(image, name, replicas).setDeadLettersOf(group.getGroupId());
         if (image.declarationOf(group) != null) {
             topic.setConfig(DeadLetterTargets.isNamed(group) ? UNDELIVERED : DISCARDED);

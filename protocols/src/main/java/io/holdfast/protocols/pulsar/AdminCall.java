@@ -89,6 +89,7 @@ record AdminCall(GatewayContext gateway, JsonGateway.Request request, List<Strin
                         .setName(storedName())
                         .setConfig(config)
                         .setUpdateMask(FieldMask.newBuilder().addAllPaths(List.of(fields)))
+                        .setMoveKeys(true) // new partitions do so in Pulsar
                         .build());
     }
 }

@@ -87,6 +87,7 @@ record AdminCalls(GatewayContext gateway, RocketMqTopics topics) {
                                                                 .setPartitions(queues))
                                                         .setUpdateMask(FieldMask.newBuilder()
                                                                 .addPaths("partitions"))
+                                                        .setMoveKeys(true) // as in RocketMQ
                                                         .build())
                                         .thenApply(grown -> Response.OK),
                         gateway.executor());

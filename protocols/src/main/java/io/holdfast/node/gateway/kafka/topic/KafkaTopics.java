@@ -13,7 +13,6 @@ import io.holdfast.v1.CreateTopicRequest;
 import io.holdfast.v1.CreateTopicResponse;
 import io.holdfast.v1.DeleteTopicRequest;
 import io.holdfast.v1.ErrorReason;
-import io.holdfast.v1.Partitioner;
 import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.TopicPartition;
 import io.holdfast.v1.TopicServiceGrpc;
@@ -78,7 +77,7 @@ public final class KafkaTopics {
                 TopicServiceGrpc.getCreateTopicMethod(),
                 CreateTopicRequest.newBuilder()
                         .setName(name)
-                        .setConfig(config.toBuilder().setPartitioner(Partitioner.PARTITIONER_KAFKA))
+                        .setConfig(config)
                         .setPlanOnly(validateOnly)
                         .build());
     }
@@ -259,6 +258,7 @@ public final class KafkaTopics {
                                 .setName(topic.name())
                                 .setConfig(TopicConfig.newBuilder().setPartitions(topic.count()))
                                 .setUpdateMask(FieldMask.newBuilder().addPaths("partitions"))
+                                .setMoveKeys(true) // as in Kafka
                                 .setPlanOnly(validateOnly)
                                 .build())
                 .handle((ok, failure) -> failure == null

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes;
+import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.DeliveryNodeServiceGrpc;
@@ -18,7 +19,6 @@ import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.protocols.mqtt.session.delivery.SessionDeliveries;
 import io.holdfast.protocols.mqtt.session.delivery.SessionOffsets;
 import io.holdfast.protocols.mqtt.session.store.SessionStore;
-import io.holdfast.v1.TopicConfig;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -122,7 +122,7 @@ public final class SessionRetention implements SessionNeeds, AutoCloseable {
             PartitionReplica replica = overdue.replica;
             TopicRow topic = node.state().image().topic(partition.topicId());
             if (topic == null
-                    || topic.getConfig().equals(TopicConfig.getDefaultInstance())
+                    || Topics.isPlain(topic.getConfig())
                     || node.state().replica(partition) != replica
                     || !node.state().leads(replica)
                     || overdue.dueOffset <= replica.log().localStart()) {
