@@ -65,7 +65,8 @@ start_control_plane
 isolated kubectl label namespace default pod-security.kubernetes.io/enforce=restricted
 
 add_machine first
-install_chart log
+! isolated helm install open "$chart" || fail "the chart has installed an open cluster unasked"
+install_chart log --set insecure=true
 await "one machine has three nodes" has_placed log 3
 install_chart tuned -f "$root/deploy/test/chart-values.yaml" --set settings.HOLDFAST_SECURITY=insecure
 await "one machine has three nodes and a mirror" has_placed tuned 4

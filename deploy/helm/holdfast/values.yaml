@@ -58,8 +58,11 @@ certificates:
   # release "log" in the namespace "default":
   #   holdfast certificate create --out certs '*.log-nodes.default.svc' --alias log.default.svc
   #   kubectl create secret generic log-certificates --from-file=certs/any.log-nodes.default.svc
-  # Empty: anyone who can connect to a pod can read and change everything.
   secret: ""
+
+# true: run without certificates. Anyone who can connect to a pod can then read and change everything. The chart needs either this or
+# certificates.secret.
+insecure: false
 
 # Whether two nodes can run on one machine, where they fail together.
 #   spread: only if every machine of the Kubernetes cluster has a node already. Full, drained and tainted machines count too.

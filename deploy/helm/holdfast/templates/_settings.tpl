@@ -27,6 +27,10 @@
 {{- if .Values.certificates.secret -}}
   {{- $_ := set $all "HOLDFAST_SECURITY_CERTIFICATES" "/certificates" -}}
 {{- else -}}
+  {{- /* Compared as text, because a template takes the string "false" for true. */ -}}
+  {{- if and (ne (toString .Values.insecure) "true") (ne (toString (get (.Values.settings | default dict) "HOLDFAST_SECURITY")) "insecure") -}}
+    {{- fail "set certificates.secret to a Secret with the certificates of the nodes (see values.yaml). Or set insecure=true: every pod can then read and delete all data" -}}
+  {{- end -}}
   {{- $_ := set $all "HOLDFAST_SECURITY" "insecure" -}}
   {{- /* The short names of the services. The node knows the names that end with .svc or .local. */ -}}
   {{- $_ := set $all "HOLDFAST_LISTEN_HTTP_HOSTS" (printf "%[1]s.%[2]s,%[1]s-nodes.%[2]s" .Release.Name .Release.Namespace) -}}

@@ -28,7 +28,14 @@ class HelmChartTest {
     private static final Path VALUES =
             Path.of("..", "deploy", "test", "chart-values.yaml").toAbsolutePath();
 
+    /** Without certificates, unless the values name some. */
     private static List<JsonNode> render(Map<String, Object> values, Path... files) throws Exception {
+        Map<String, Object> all = new HashMap<>(values);
+        all.put("insecure", true);
+        return renderOnly(all, files);
+    }
+
+    private static List<JsonNode> renderOnly(Map<String, Object> values, Path... files) throws Exception {
         TemplateCommand template = new Helm(CHART).template().withName("log").withNamespace("prod");
         values.forEach(template::set);
         List.of(files).forEach(template::withValuesFile);
@@ -71,6 +78,18 @@ class HelmChartTest {
         LintResult result = new Helm(CHART).lint().strict().call();
         assertThat(result.isFailed()).as("%s", result.getMessages()).isFalse();
         assertThat(result.getMessages()).noneMatch(message -> message.contains("WARNING"));
+    }
+
+    @Test
+    void shouldTurnSecurityOffOnlyIfTheUserNamesThat() throws Exception {
+        assertThatThrownBy(() -> renderOnly(Map.of())).hasMessageContaining("set certificates.secret");
+        assertThatThrownBy(() -> renderOnly(Map.of("insecure", "no"))).hasMessageContaining("insecure=true");
+
+        assertThat(renderOnly(Map.of("certificates.secret", "keys")).toString()).doesNotContain("insecure");
+        assertThat(render(Map.of("certificates.secret", "keys")).toString()).doesNotContain("insecure");
+        assertThat(renderOnly(Map.of("insecure", true)).toString()).contains("insecure");
+        assertThat(renderOnly(Map.of("settings.HOLDFAST_SECURITY", "insecure")).toString())
+                .contains("insecure");
     }
 
     @Test
