@@ -26,7 +26,18 @@ services:
   node-1:
     <<: *node
     environment: { <<: *cluster, HOLDFAST_NODE_ID: 1, HOLDFAST_NODE_HOST: node-1 }
-    volumes: [node-1:/data]
+    # Forms the cluster once. The volume "init" remembers that, so nodes that miss their data later form no second cluster.
+    entrypoint:
+      - /bin/sh
+      - -c
+      - |
+        if [ "$$1" = server ] && [ ! -e /init/done ]; then
+          HOLDFAST_JAVA_OPTS= /opt/holdfast/holdfast cluster init && touch /init/done &
+        fi
+        exec /opt/holdfast/holdfast "$$@"
+      - holdfast
+    command: [server]
+    volumes: [node-1:/data, init:/init]
     ports: ["127.0.0.1:7400:7400", "127.0.0.1:7402:7402"]
   node-2:
     <<: *node
@@ -60,6 +71,7 @@ networks:
   holdfast: {}
 
 volumes:
+  init: {}
   node-1: {}
   node-2: {}
   node-3: {}

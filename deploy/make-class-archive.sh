@@ -36,7 +36,7 @@ record() {
       HOLDFAST_LISTEN_AMQP_PORT=$((own + 5)) HOLDFAST_LISTEN_MQTT_PORT=$((own + 6)) \
       HOLDFAST_CLUSTER_INITIAL_NODES=$peers \
       HOLDFAST_JAVA_OPTS="-Xms128m -Xmx512m $([ $i != 1 ] || echo "-XX:AOTCacheOutput=$work/classes.aot")" \
-      "$home/holdfast" server >"$work/out$i" 2>&1 &
+      "$home/holdfast" server --set cluster.form-after=0s >"$work/out$i" 2>&1 &
     nodes="$nodes $!"
   done
   waited=0

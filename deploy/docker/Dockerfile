@@ -1,11 +1,11 @@
-# The image of a node, built by deploy/build-image.sh: a JRE, the unpacked tar.gz, and a user that owns only /data.
+# The image of a node, built by deploy/build-image.sh: a JRE, the unpacked tar.gz, and a user that owns only its volumes.
 ARG BASE=eclipse-temurin:25-jre
 FROM ${BASE}
 ADD holdfast.tar.gz /opt/
 # With the class archive a node starts sooner. It takes about three minutes to make, and is optional.
 RUN /opt/holdfast/make-class-archive.sh || true
-# A new volume belongs to the user of the node.
-RUN mkdir -p /data && chown 10001:10001 /data
+# A new volume belongs to the user of the node. deploy/compose.yaml has one at /init.
+RUN mkdir -p /data /init && chown 10001:10001 /data /init
 USER 10001:10001
 WORKDIR /data
 VOLUME /data

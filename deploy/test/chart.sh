@@ -24,7 +24,7 @@ start_control_plane() {
   await "the API server is ready" isolated kubectl get --raw /readyz
   start scheduler kube-scheduler --kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port 0
   start controllers kube-controller-manager --kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port 0 \
-    --controllers statefulset,deployment,replicaset,serviceaccount,persistentvolume-binder
+    --controllers statefulset,deployment,job,replicaset,serviceaccount,persistentvolume-binder
 }
 
 add_machine() {
@@ -50,10 +50,10 @@ END
   isolated helm install "$@" "$chart"
 }
 
-# has_placed NAME COUNTS: whether the machines have these numbers of the release's pods.
+# has_placed NAME COUNTS: whether the machines have these numbers of the release's nodes and mirrors.
 has_placed() {
   isolated kubectl get events --field-selector type=Warning
-  [ "$(isolated kubectl get pods -l "app.kubernetes.io/instance=$1" -o 'jsonpath={.items[*].spec.nodeName}' |
+  [ "$(isolated kubectl get pods -l "app.kubernetes.io/instance=$1,!job-name" -o 'jsonpath={.items[*].spec.nodeName}' |
     xargs -r -n 1 | sort | uniq -c | awk '{ print $1 }' | xargs)" = "$2" ]
 }
 
@@ -68,6 +68,7 @@ add_machine first
 ! isolated helm install open "$chart" || fail "the chart has installed an open cluster unasked"
 install_chart log --set insecure=true
 await "one machine has three nodes" has_placed log 3
+await "the pod that forms the cluster has a machine" isolated kubectl wait pod -l job-name=log-init --for condition=PodScheduled --timeout 1s
 install_chart tuned -f "$root/deploy/test/chart-values.yaml" --set settings.HOLDFAST_SECURITY=insecure
 await "one machine has three nodes and a mirror" has_placed tuned 4
 isolated helm upgrade tuned "$chart" -f "$root/deploy/test/chart-values.yaml" --set certificates.secret=certificates

@@ -27,7 +27,7 @@ upgrade() {
 
 boot 1
 cat "$root"/target/release/holdfast_*_"$(dpkg --print-architecture)".deb | on 1 'cat > holdfast.deb'
-on 1 'apt-get install -y ./holdfast.deb && systemctl start holdfast'
+on 1 'apt-get install -y ./holdfast.deb && systemctl start holdfast && holdfast cluster init'
 await "the node is ready with the default settings" on 1 'sleep 5; journalctl -n 20 -u holdfast; holdfast node ready'
 
 on 1 sh -e << 'END'

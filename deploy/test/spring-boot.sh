@@ -9,7 +9,7 @@ use_maven_without_holdfast
 
 tar -xzf "$release"/holdfast-*-linux-"$(uname -m)".tar.gz --strip-components=1
 ./holdfast certificate create --out certs 127.0.0.1
-start node ./holdfast server --set security.certificates=certs
+start node ./holdfast server --set security.certificates=certs --set cluster.form-after=0s
 await "the node is ready" isolated ./holdfast node ready
 
 order=$(seq -s ' order ' 2000)

@@ -8,9 +8,12 @@ image:
 # Number of nodes. Before you lower it, remove the last nodes from the cluster: holdfast node remove N.
 replicas: 3
 
-# Number of nodes that form the new cluster, at most "replicas". Further nodes join by themselves. If a cluster has grown from one
-# node, raise it to 3: the first pod then never forms a second cluster after it has lost its volume.
+# Number of nodes that form the new cluster, at most "replicas". Further nodes join by themselves.
 initialNodes: 3
+
+# Whether "helm install" forms the cluster, with a Job that runs "holdfast cluster init". "helm upgrade" never does. If you apply the
+# output of "helm template", as Argo CD does, set it to false when the cluster runs.
+init: true
 
 storage:
   size: 20Gi

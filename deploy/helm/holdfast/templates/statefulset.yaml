@@ -10,7 +10,7 @@ metadata:
 spec:
   serviceName: {{ .Release.Name }}-nodes
   replicas: {{ .Values.replicas }}
-  # A cluster starts when all its initial nodes are up.
+  # A cluster forms only when all its initial nodes are up.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{- include "holdfast.labels" . | nindent 6 }}

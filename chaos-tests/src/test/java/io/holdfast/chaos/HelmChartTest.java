@@ -105,6 +105,23 @@ class HelmChartTest {
         }
     }
 
+    @Test
+    void shouldFormTheClusterWithAJobAndGiveThePodsNoSuchPermission() throws Exception {
+        List<JsonNode> all = render(Map.of("certificates.secret", "keys"), VALUES);
+        JsonNode job = only(all, "Job", "log-init").at("/spec/template");
+        NodeConfig ofJob = configOf(job.at("/spec/containers/0"), 0);
+        NodeConfig ofPod = configOf(container(all), 0);
+
+        assertThat(ofPod.formAfter()).isNull();
+        assertThat(ofJob.initialNodes()).isEqualTo(ofPod.initialNodes());
+        assertThat(ofJob.security()).isEqualTo(ofPod.security());
+        assertThat(job.at("/spec/volumes/0/secret/secretName").asString()).isEqualTo("keys");
+        assertThat(job.at("/metadata/labels"))
+                .isNotEqualTo(only(all, "Service", "log").at("/spec/selector"));
+        assertThat(render(Map.of("init", false)))
+                .noneMatch(one -> one.get("kind").asString().equals("Job"));
+    }
+
     /** A node that comes later names the ones that the cluster began with, not itself. */
     @Test
     void morePodsThanTheClusterBeganWithJoin() throws Exception {
@@ -239,6 +256,7 @@ class HelmChartTest {
         for (JsonNode pod : List.of(
                 only(all, "StatefulSet", "log").at("/spec/template/spec"),
                 only(all, "Deployment", "log-mirror").at("/spec/template/spec"),
+                only(all, "Job", "log-init").at("/spec/template/spec"),
                 new YAMLMapper()
                         .readTree(CHART.resolveSibling("recover-pod.yaml").toFile())
                         .get("spec"))) {

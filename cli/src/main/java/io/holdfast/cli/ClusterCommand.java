@@ -22,7 +22,13 @@ import picocli.CommandLine.Option;
 /** Commands about the whole cluster. */
 @Command(
         name = "cluster",
-        subcommands = {MetricsCommand.class, BacklogsCommand.class, EngineCommand.class, RecoverCommand.class},
+        subcommands = {
+            ClusterInitCommand.class,
+            MetricsCommand.class,
+            BacklogsCommand.class,
+            EngineCommand.class,
+            RecoverCommand.class
+        },
         addMethodSubcommands = false,
         description =
                 "Shows the state, the load and the events of the cluster, changes its engine, and completes upgrades.")

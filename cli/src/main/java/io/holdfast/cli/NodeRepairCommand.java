@@ -96,7 +96,7 @@ final class NodeRepairCommand implements Callable<Integer> {
                 List.of(
                         "Nothing here can be used. All data of this node are set aside, and it starts empty.",
                         "- A member of a cluster copies its replicas. Stop no other node until this one is ready.",
-                        "- A single node has lost all topics: restore a backup (docs/operate/backup.md).");
+                        "- A single node has lost all topics: run holdfast cluster init, and restore a backup (docs/operate/backup.md).");
         };
     }
 }

@@ -17,10 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +42,6 @@ public final class Node implements Closeable {
     private final NodeConfig config;
     private final Consumer<String> onFatal;
     private final Steps steps = new Steps();
-    private final AtomicBoolean warnedOfInitialNodes = new AtomicBoolean();
     private volatile String notReady = "the node is starting";
     /** Why the disk is sick; empty if it is not. */
     private volatile String sickDisk = "";
@@ -90,7 +87,7 @@ public final class Node implements Closeable {
             then.run();
         });
 
-        notReady = "waiting for the other nodes of cluster.initial-nodes";
+        notReady = "waiting for the other nodes of cluster.initial-nodes, or for 'holdfast cluster init'";
         ClusterFormation search = new ClusterFormation(
                 base.identity,
                 config.initialNodes(),
@@ -107,9 +104,6 @@ public final class Node implements Closeable {
                 formation.formation().getPartitionEngine());
         state.setLoading(true);
         base.server.belongTo(state.clusterId());
-        base.greetings.onOtherCluster(new SecondClusterGuard(
-                base.data, base.identity.self(), formation.formation(), state, onFatal)::greetedBy);
-        state.watch(() -> warnIfOnlyInitialNode(state));
         state.watch(() -> stopIfTooOld(state));
         base.encryptWhenPossible(state);
 
@@ -203,15 +197,6 @@ public final class Node implements Closeable {
     private String whyNotReady() {
         String disk = sickDisk;
         return disk.isEmpty() ? notReady : disk;
-    }
-
-    private void warnIfOnlyInitialNode(ClusterState state) {
-        if (state.image().nodes().size() > 1
-                && config.initialNodes().keySet().equals(Set.of(config.nodeId()))
-                && !warnedOfInitialNodes.getAndSet(true)) {
-            LOG.warn("add the other nodes to cluster.initial-nodes of this node: if it loses its data and starts while"
-                    + " they are down, it forms a second cluster");
-        }
     }
 
     /** Stops the node if the cluster uses formats that this version does not understand. */

@@ -16,10 +16,15 @@ import io.holdfast.node.peer.RemoteCheckpoints;
 import io.holdfast.node.upgrade.LevelMigration;
 import io.holdfast.node.upgrade.UnmigratedNodes;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.function.IntFunction;
 
 /** A node's replica of the metadata, and the parts that follow, repair and change it. Immutable after the constructor. */
 final class NodeMetadata {
+    /** Within this time, the running nodes of a cluster call a node that has started. */
+    private static final Duration CALL_PATIENCE = Duration.ofSeconds(10);
+
     final MetadataReplica replica;
     final MetadataClient client;
     final RemoteCheckpoints checkpoints;
@@ -66,7 +71,7 @@ final class NodeMetadata {
                 threads.timer);
         MetadataRepair repair =
                 new MetadataRepair(replica, opening, follower, state.damaged(), base.data, threads.reconciler);
-        steps.started("metadata repair", repair).start(base.config.formAfter());
+        steps.started("metadata repair", repair).start(Objects.requireNonNullElse(base.config.formAfter(), CALL_PATIENCE));
         client = new MetadataClient(replica, follower, state, base.channels, threads.timer);
     }
 

@@ -226,9 +226,7 @@ public final class NodeRepair implements Closeable {
                 DataFolders.JOURNAL,
                 DataFolders.PARTITIONS));
         formatFiles(data).forEach(file -> names.add(file.getFileName().toString()));
-        Path aside = setAside(names);
-        Files.deleteIfExists(data.resolve(SecondClusterGuard.FILE));
-        return aside;
+        return setAside(names);
     }
 
     private Path setAside(List<String> names) throws IOException {

@@ -3,8 +3,6 @@ package io.holdfast.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.internal.v1.HelloRequest;
-import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.FreePorts;
@@ -25,7 +23,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,22 +36,22 @@ class NodeStartTest {
     private Path folder;
 
     private final List<String> fatal = new CopyOnWriteArrayList<>();
+    private List<String> settings;
     private NodeConfig config;
 
     @BeforeEach
     void configure() throws IOException {
         List<Integer> ports = FreePorts.find(3);
-        config = ConfigSource.loadForDevelopment(
-                System.getenv(),
-                List.of(
-                        "node.data-dir=" + folder.resolve("data"),
-                        "listen.api-port=" + ports.get(0),
-                        "listen.raft-port=" + ports.get(1),
-                        "listen.node-port=" + ports.get(2),
-                        "listen.http-port=0",
-                        "advertise.api=log.invalid:17400",
-                        "cluster.initial-nodes=1@127.0.0.1:" + ports.get(2),
-                        "shutdown.timeout=0s"));
+        settings = List.of(
+                "node.data-dir=" + folder.resolve("data"),
+                "listen.api-port=" + ports.get(0),
+                "listen.raft-port=" + ports.get(1),
+                "listen.node-port=" + ports.get(2),
+                "listen.http-port=0",
+                "advertise.api=log.invalid:17400",
+                "cluster.initial-nodes=1@127.0.0.1:" + ports.get(2),
+                "shutdown.timeout=0s");
+        config = ConfigSource.loadForDevelopment(System.getenv(), settings);
     }
 
     private Node start() throws Exception {
@@ -96,25 +96,18 @@ class NodeStartTest {
     }
 
     @Test
-    void shouldStopForGoodWhenARunningClusterExpectsItHere() throws Exception {
-        HelloRequest.Builder greeting = HelloRequest.newBuilder()
-                .setNode(NodeRow.newBuilder().setNodeId(2))
-                .setClusterId("other");
-        try (Node node = start();
-                NodeChannels channels = new NodeChannels(null, () -> "other")) {
-            var stub = channels.node(config.nodeAddress(), 120_000);
-            stub.hello(greeting.setToNodeId(1).build());
-            stub.hello(greeting.setToNodeId(3).setToIncarnation("lost").build());
-            assertThat(fatal)
-                    .as("a cluster without a leader, and one that expects another node")
-                    .isEmpty();
+    void shouldFormAClusterOnCommandAndOnlyOnce() throws Exception {
+        config = ConfigSource.load(null, Map.of(), settings);
+        FutureTask<Node> starting = new FutureTask<>(this::start);
+        Thread.ofPlatform().daemon().start(starting);
 
-            stub.hello(greeting.setToNodeId(1).build());
+        ClusterInit.Outcome first = ClusterInit.run(config, missing -> {});
 
-            assertThat(fatal).singleElement().asString().contains("has formed a cluster of its own");
+        try (Node node = starting.get()) {
+            assertThat(first).isEqualTo(new ClusterInit.Outcome(node.state().clusterId(), true));
+            assertThat(ClusterInit.run(config, missing -> {}))
+                    .isEqualTo(new ClusterInit.Outcome(first.clusterId(), false));
         }
-        assertThatThrownBy(this::start).isInstanceOf(ConfigException.class).hasMessage(fatal.get(0));
-        Files.delete(config.dataDirectory().resolve("other-cluster"));
         start().close();
     }
 

@@ -5,6 +5,7 @@ import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.google.common.net.HostAndPort;
 import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.cli.local.LocalGateway;
+import io.holdfast.cli.local.LocalNode;
 import io.holdfast.node.health.Readiness;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.testcontainers.DockerClientFactory;
@@ -52,6 +54,8 @@ public final class ContainerEnvironment implements Environment {
     private final List<String> extraYaml;
     private final DockerClient docker = DockerClientFactory.lazyClient();
     private final Map<Integer, String> initialNodesOf = new HashMap<>();
+    /** The nodes that have ever had a container. */
+    private final Set<Integer> created = ConcurrentHashMap.newKeySet();
     private final ContainerNetwork network;
     private final TreeMap<Integer, GenericContainer<?>> containers = new TreeMap<>();
 
@@ -131,6 +135,7 @@ public final class ContainerEnvironment implements Environment {
 
     private GenericContainer<?> create(int node) {
         Path own = folder.resolve("node-" + node);
+        boolean isFirstStart = created.add(node);
         GenericContainer<?> container = new GenericContainer<>(DockerImageName.parse(image))
                 .withImagePullPolicy(name -> false)
                 .withNetwork(network.network())
@@ -139,7 +144,7 @@ public final class ContainerEnvironment implements Environment {
                 .withFileSystemBind(dataDirectory(node).toString(), "/data", BindMode.READ_WRITE)
                 .withCreateContainerCmdModifier(create -> create.withIpv4Address(network.host(node)))
                 .withLogConsumer(frame -> log(node, frame))
-                .withEnv("HOLDFAST_JAVA_OPTS", "-Xms128m -Xmx512m -XX:MaxDirectMemorySize=2g")
+                .withEnv("HOLDFAST_JAVA_OPTS", "-Xms128m -Xmx512m -XX:MaxDirectMemorySize=2g -D" + LocalNode.NEW_CLUSTER_PROPERTY + "=" + isFirstStart)
                 .withCommand("server", "--config", CONFIG);
         String engine = System.getenv(ENGINE_VARIABLE);
         if (engine != null) { // nodes that are processes inherit it

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,7 +153,7 @@ public final class LocalNode {
         List<String> command = new ArrayList<>(launcher);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JvmOptions.forNode(moreJvmOptions));
-        if (!Files.exists(logFile())) { // the node has never run, so it cannot have lost its data
+        if (isClusterNew()) {
             command.add("-D" + NEW_CLUSTER_PROPERTY + "=true");
         }
         command.add("-cp");
@@ -171,6 +172,13 @@ public final class LocalNode {
                 .start();
         started = process;
         Files.writeString(folder.resolve(PID_FILE), Long.toString(process.pid()));
+    }
+
+    /** All nodes of a local cluster have their folders side by side, so no other node can have data. */
+    private boolean isClusterNew() throws IOException {
+        try (Stream<Path> nodes = Files.list(folder.resolve(".."))) {
+            return nodes.noneMatch(node -> Files.exists(node.resolve("data/raft")));
+        }
     }
 
     /** Returns the flags for it. Each start chooses again, because another broker may have the port by then. */

@@ -31,7 +31,9 @@ public final class ConfigSource {
         if (file != null) {
             SettingsFile.read(file).forEach((key, value) -> put(values, issuers, key, value, file.toString()));
         }
+        checkNoPermissionToForm(values, Setting.CLUSTER_FORM_AFTER.key() + " from " + file);
         addEnvironment(values, issuers, environment);
+        checkNoPermissionToForm(values, Setting.CLUSTER_FORM_AFTER.environmentName() + " from the environment");
         for (String flag : flags) {
             int equals = flag.indexOf('=');
             if (equals < 1) {
@@ -40,6 +42,14 @@ public final class ConfigSource {
             put(values, issuers, flag.substring(0, equals), flag.substring(equals + 1), "--set");
         }
         return NodeConfig.of(values, issuers);
+    }
+
+    /** A file or a variable stays for all later starts, and would let a node that misses its data form a second cluster. */
+    private static void checkNoPermissionToForm(Map<Setting, String> values, String what) {
+        if (!new SettingValues(values).text(Setting.CLUSTER_FORM_AFTER).isEmpty()) {
+            throw new ConfigException("remove " + what + ": only --set can give it, for one start."
+                    + " To form a new cluster, run 'holdfast cluster init' once");
+        }
     }
 
     /**

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param httpHosts further names by which the HTTP port is reached, in lower case
  * @param initialNodes addresses for other nodes, by node id
- * @param formAfter how long a node without data waits to be called by an existing cluster, before it forms a new one
+ * @param formAfter how long a node without data waits to be called by an existing cluster, before it forms a new one; null if
+ *     it forms one only on command
  * @param groupsPerShard most consumer groups in one of their shards
  * @param groupIdleExpiry zero if unused consumer groups do not expire
  * @param gatewayPorts by the name of the gateway; without those that are off
@@ -45,7 +46,7 @@ public record NodeConfig(
         boolean kafkaCreatesTopics,
         int kafkaPartitions,
         Map<Integer, String> initialNodes,
-        Duration formAfter,
+        @Nullable Duration formAfter,
         Duration nodeDeadAfter,
         long copyBytesPerSecond,
         RaftSettings raft,
@@ -208,7 +209,7 @@ public record NodeConfig(
                 read.isTrue(Setting.KAFKA_CREATE_TOPICS),
                 read.integer(Setting.KAFKA_PARTITIONS, 1, 10_000),
                 initial,
-                read.duration(Setting.CLUSTER_FORM_AFTER),
+                read.text(Setting.CLUSTER_FORM_AFTER).isEmpty() ? null : read.duration(Setting.CLUSTER_FORM_AFTER),
                 read.duration(Setting.CLUSTER_NODE_DEAD_AFTER),
                 read.size(Setting.CLUSTER_COPY_RATE, 1 << 20, Integer.MAX_VALUE),
                 raft,

@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the cluster of a node, or forms a new one (docs/design/cluster.md).
  *
- * <p>A cluster is formed only once. The initial node with the lowest id waits until every other initial node reports that it has no
- * cluster. A cluster can have more nodes than the initial ones, so the node also waits for their calls for some time. It then stores the
- * list of all initial nodes with their incarnations, and the others copy the list. As long as an initial node or a caller knows the
- * cluster, a node with an empty directory joins it with a new incarnation, which is not a member of any group.
+ * <p>Empty directories do not prove that no cluster exists, so a cluster is formed only on request. The initial node with the lowest id
+ * also waits until every other initial node reports that it has no cluster. It then stores the list of all initial nodes with their
+ * incarnations, and the others copy the list. As long as an initial node or a caller knows the cluster, a node with an empty directory
+ * joins it with a new incarnation, which is not a member of any group.
  */
 public final class ClusterFormation {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFormation.class);
@@ -48,7 +48,7 @@ public final class ClusterFormation {
     private final NodeIdentity identity;
     private final Map<Integer, String> initialNodes;
     private final PartitionEngine engine;
-    private final Duration formAfter;
+    private final @Nullable Duration formAfter;
     private final Greetings greetings;
     private final NodeChannels channels;
     private volatile boolean isFound;
@@ -64,13 +64,13 @@ public final class ClusterFormation {
     /**
      * @param engine what replicates the partitions if this node forms the cluster; otherwise it must be what the cluster has, unless
      *     the cluster has ever changed its engine
-     * @param formAfter how long to wait for calls of an existing cluster
+     * @param formAfter how long to wait for calls of an existing cluster; null to wait for {@code holdfast cluster init}
      */
     public ClusterFormation(
             NodeIdentity identity,
             Map<Integer, String> initialNodes,
             PartitionEngine engine,
-            Duration formAfter,
+            @Nullable Duration formAfter,
             Greetings greetings,
             NodeChannels channels) {
         this.identity = identity;
@@ -128,10 +128,9 @@ public final class ClusterFormation {
         Stopwatch waited = Stopwatch.createStarted();
         long remindAtMs = REMIND_MS;
         int others = initialNodes.size() - (initialNodes.containsKey(self().getNodeId()) ? 1 : 0);
-        if (identity.clusterId().isEmpty() && isLowest() && !formAfter.isZero()) {
-            LOG.info(
-                    "the data directory is empty: this node forms a new cluster unless it learns of one within {} ms",
-                    formAfter.toMillis());
+        if (identity.clusterId().isEmpty() && formAfter == null) {
+            LOG.info("the data directory is empty: this node looks for its cluster."
+                    + " To form a new one, run 'holdfast cluster init'");
         }
         while (true) {
             Formation stored = identity.formation();
@@ -139,6 +138,8 @@ public final class ClusterFormation {
                 checkEngine(stored);
                 return outcome(stored, stored.getMembersList());
             }
+            boolean mayForm = greetings.takeRequestToForm()
+                    || (formAfter != null && waited.elapsed().compareTo(formAfter) >= 0);
             Map<Integer, HelloRequest> callers = greetings.callers();
             List<HelloResponse> answers = askInitialNodes();
             HelloResponse member = answers.stream()
@@ -153,11 +154,7 @@ public final class ClusterFormation {
                     .filter(answer -> isLooking(answer.getNode(), callers))
                     .count();
             HelloRequest claim = callerWithCluster();
-            if (identity.clusterId().isEmpty()
-                    && claim == null
-                    && empty == others
-                    && isLowest()
-                    && waited.elapsed().compareTo(formAfter) >= 0) {
+            if (mayForm && identity.clusterId().isEmpty() && claim == null && empty == others && isLowest()) {
                 Formation formation = form(answers);
                 identity.storeFormation(formation);
                 LOG.info("formed cluster {} of {} nodes", formation.getClusterId(), formation.getMembersCount());
@@ -259,8 +256,11 @@ public final class ClusterFormation {
                     claim.getClusterId(),
                     claim.getNode().getNodeId(),
                     claim.getNode().getNodeAddress());
-        } else if (others > 0) {
+        } else if (answered < others) {
             LOG.warn("waiting for the other nodes in cluster.initial-nodes: {} of {} have answered", answered, others);
+        } else {
+            LOG.warn("no node of cluster.initial-nodes has data. If they had a cluster, check node.data-dir and the"
+                    + " volumes, or start its other nodes. To form a new cluster, run 'holdfast cluster init'");
         }
     }
 

@@ -1,19 +1,23 @@
 package io.holdfast.node.metadata;
 
 import com.google.common.net.HostAndPort;
+import com.google.common.util.concurrent.RateLimiter;
 import io.holdfast.consensus.raft.ClusterIds;
 import io.holdfast.internal.v1.HelloRequest;
 import io.holdfast.internal.v1.NodeRow;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The greetings that this node sends and has received. A node that lost its data learns from its callers that it has a cluster, and where
  * the other nodes are, even if its settings name none of them. In memory only. Any thread.
  */
 public final class Greetings {
+    private static final Logger LOG = LoggerFactory.getLogger(Greetings.class);
     private static final int CALLERS_MAX = 1_000;
 
     /** A running node greets the others each second. */
@@ -22,7 +26,8 @@ public final class Greetings {
     private final NodeIdentity identity;
     private final Map<Integer, HelloRequest> callers = new ConcurrentHashMap<>();
     private final Map<Integer, Long> calledNanos = new ConcurrentHashMap<>();
-    private volatile Consumer<HelloRequest> onOtherCluster = greeting -> {};
+    private final RateLimiter warnings = RateLimiter.create(1 / 60.0);
+    private final AtomicBoolean isAskedToForm = new AtomicBoolean();
 
     public Greetings(NodeIdentity identity) {
         this.identity = identity;
@@ -37,25 +42,34 @@ public final class Greetings {
                 .build();
     }
 
-    /** Sets what is called with the greetings of nodes of other clusters. */
-    public void onOtherCluster(Consumer<HelloRequest> listener) {
-        onOtherCluster = listener;
-    }
-
     public void received(HelloRequest greeting) {
         if (ClusterIds.differ(identity.clusterId(), greeting.getClusterId())) {
-            onOtherCluster.accept(greeting);
+            warnOfOtherCluster(greeting);
             return;
         }
         NodeRow caller = greeting.getNode();
         int self = identity.self().getNodeId();
         boolean isForThisNode = greeting.getToNodeId() == 0 || greeting.getToNodeId() == self;
+        if (isForThisNode && greeting.getFormsCluster()) {
+            isAskedToForm.set(true);
+        }
         if (isForThisNode
                 && caller.getNodeId() != self
                 && isAddress(caller.getNodeAddress())
                 && (callers.size() < CALLERS_MAX || callers.containsKey(caller.getNodeId()))) {
             callers.put(caller.getNodeId(), greeting);
             calledNanos.put(caller.getNodeId(), System.nanoTime());
+        }
+    }
+
+    private void warnOfOtherCluster(HelloRequest other) {
+        if (warnings.tryAcquire()) {
+            LOG.warn(
+                    "node {} at {} calls this node, but belongs to cluster {} and not to {}",
+                    other.getNode().getNodeId(),
+                    other.getNode().getNodeAddress(),
+                    other.getClusterId(),
+                    identity.clusterId());
         }
     }
 
@@ -66,6 +80,11 @@ public final class Greetings {
         } catch (IllegalArgumentException e) {
             return false;
         }
+    }
+
+    /** Whether {@code holdfast cluster init} has greeted this node since the last call of this method. */
+    boolean takeRequestToForm() {
+        return isAskedToForm.getAndSet(false);
     }
 
     /** The last greeting of each node that has called this one, by node id. */

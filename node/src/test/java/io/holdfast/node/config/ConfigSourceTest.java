@@ -34,6 +34,20 @@ class ConfigSourceTest {
     }
 
     @Test
+    void shouldTakeAPermissionToFormAClusterOnlyFromAFlag() throws Exception {
+        assertThat(ConfigSource.load(null, Map.of(), List.of()).formAfter()).isNull();
+        assertThat(ConfigSource.load(null, Map.of(), List.of(ConfigSource.NEW_CLUSTER))
+                        .formAfter())
+                .isZero();
+
+        Path file = write("cluster.form-after: 10s");
+        assertThatThrownBy(() -> ConfigSource.load(file, Map.of(), List.of()))
+                .hasMessageContaining("remove cluster.form-after from " + file);
+        assertThatThrownBy(() -> ConfigSource.load(null, Map.of("HOLDFAST_CLUSTER_FORM_AFTER", "0s"), List.of()))
+                .hasMessageContaining("remove HOLDFAST_CLUSTER_FORM_AFTER from the environment");
+    }
+
+    @Test
     void shouldHaveEverySettingInTheAnnotatedFileWithItsDefault() throws Exception {
         Map<String, String> documented = new TreeMap<>();
         flatten("", new YAMLMapper().readTree(Path.of("../deploy/holdfast.yaml").toFile()), documented);

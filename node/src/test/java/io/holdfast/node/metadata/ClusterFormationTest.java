@@ -15,6 +15,7 @@ import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.NodeServiceGrpc;
 import io.holdfast.internal.v1.PartitionEngine;
 import io.holdfast.node.config.ConfigException;
+import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.metadata.ClusterFormation.Outcome;
 import io.holdfast.node.peer.NodeChannels;
 import io.holdfast.storage.state.StateTables;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
@@ -129,6 +131,27 @@ class ClusterFormationTest {
     private static void assertJoins(Future<Outcome> outcome) throws Exception {
         assertThat(outcome.get(2, TimeUnit.MINUTES).formation().getClusterId()).isEqualTo("old");
         assertThat(outcome.get().founder()).isFalse();
+    }
+
+    @Test
+    void shouldFormNoClusterOfEmptyNodesUnlessACommandAsksAtThatTime() throws Exception {
+        greetings.received(greeting().build());
+        HelloRequest init =
+                HelloRequest.newBuilder().setToNodeId(1).setFormsCluster(true).build();
+        greetings.received(init);
+        Future<Outcome> outcome = start(
+                new TreeMap<>(Map.of(1, "127.0.0.1:1", 2, otherRow.getNodeAddress())),
+                ConfigSource.load(null, Map.of(), List.of()).formAfter());
+        assertKeepsAsking(outcome);
+
+        answer = HelloResponse.newBuilder().setNode(otherRow).build();
+        greetings.received(init.toBuilder().setToNodeId(2).build());
+        asked.set(0);
+        assertKeepsAsking(outcome);
+
+        greetings.received(init);
+        assertThat(outcome.get(2, TimeUnit.MINUTES).formation().getMembersCount())
+                .isEqualTo(2);
     }
 
     @Test
