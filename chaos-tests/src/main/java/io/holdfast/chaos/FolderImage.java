@@ -23,8 +23,13 @@ final class FolderImage {
     private final Path image;
 
     FolderImage(Path folder) {
+        this(folder, "image");
+    }
+
+    /** @param name tells this image from others of the folder that exist at the same time */
+    FolderImage(Path folder, String name) {
         this.folder = folder;
-        this.image = folder.resolveSibling(folder.getFileName() + "-image");
+        this.image = folder.resolveSibling(folder.getFileName() + "-" + name);
     }
 
     /** Copies until a whole pass finds no difference. The folder was then equal to the image at the start of that pass. */

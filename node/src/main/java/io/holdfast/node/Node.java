@@ -9,6 +9,7 @@ import io.holdfast.node.metadata.ClusterFormation;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataLoad;
 import io.holdfast.node.metadata.NodeRegistration;
+import io.holdfast.node.metadata.OldFilesWatch;
 import io.holdfast.node.replica.PeerWatch;
 import io.holdfast.node.server.ApiServer;
 import java.io.Closeable;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -42,6 +44,7 @@ public final class Node implements Closeable {
     private final NodeConfig config;
     private final Consumer<String> onFatal;
     private final Steps steps = new Steps();
+    private final Restart restart;
     private volatile String notReady = "the node is starting";
     /** Why the disk is sick; empty if it is not. */
     private volatile String sickDisk = "";
@@ -55,6 +58,7 @@ public final class Node implements Closeable {
     private Node(NodeConfig config, Consumer<String> onFatal) {
         this.config = config;
         this.onFatal = onFatal;
+        this.restart = new Restart(onFatal);
     }
 
     /**
@@ -70,7 +74,7 @@ public final class Node implements Closeable {
         Node node = new Node(config, onFatal);
         boolean started = false;
         try {
-            node.startParts(version);
+            node.startWithCurrentFiles(version, config.formAfter());
             started = true;
             return node;
         } finally {
@@ -80,7 +84,24 @@ public final class Node implements Closeable {
         }
     }
 
-    private void startParts(String version) throws IOException, InterruptedException {
+    /** @param formAfter see {@link NodeConfig#formAfter} */
+    private void startWithCurrentFiles(String version, @Nullable Duration formAfter)
+            throws IOException, InterruptedException {
+        if (startParts(version, formAfter)) {
+            return;
+        }
+        steps.stopAll();
+        try (NodeRepair repair = NodeRepair.open(config.dataDirectory())) {
+            LOG.warn(
+                    "the files of this node are older than what it has told other nodes, so it joins as a new member, and"
+                            + " copies its replicas. The old files are in {}",
+                    repair.carryOut(repair.plan(true)).orElseThrow());
+        }
+        startWithCurrentFiles(version, null);
+    }
+
+    /** Returns false, before it opens a replica, if the node must set its files aside. */
+    private boolean startParts(String version, @Nullable Duration formAfter) throws IOException, InterruptedException {
         NodeFoundation base = new NodeFoundation(config, version, steps, this::whyNotReady);
         disconnect = then -> base.server.sockets().cut(() -> {
             base.channels.cut();
@@ -92,7 +113,7 @@ public final class Node implements Closeable {
                 base.identity,
                 config.initialNodes(),
                 config.partitionEngine(),
-                config.formAfter(),
+                formAfter,
                 base.greetings,
                 base.channels);
         Future<?> announcements = base.threads.timer.scheduleWithFixedDelay(
@@ -106,6 +127,22 @@ public final class Node implements Closeable {
         base.server.belongTo(state.clusterId());
         state.watch(() -> stopIfTooOld(state));
         base.encryptWhenPossible(state);
+
+        notReady = "comparing the age of its files with what the other nodes know";
+        OldFilesWatch oldFiles = steps.started(
+                "watch for old files",
+                new OldFilesWatch(
+                        base.tables,
+                        base.identity,
+                        config.initialNodes(),
+                        state,
+                        base.channels,
+                        () -> base.format.supports(FeatureLevel.SIXTH) && !base.disk.isNearlyFull()));
+        base.nodeOperations.serve(oldFiles);
+        if (!oldFiles.check()) {
+            return false;
+        }
+        CompletableFuture<Void> foundOld = oldFiles.watch();
 
         notReady = base.format.supports(FeatureLevel.SERVED)
                 ? "opening the metadata group"
@@ -182,6 +219,17 @@ public final class Node implements Closeable {
         groups.opened.join();
         health.replicasOpened();
         LOG.info("node {} serves on {}", config.nodeId(), config.apiAddress());
+        foundOld.thenRun(() -> restart.begin(() -> startAgain(version)));
+        return true;
+    }
+
+    /** Leaves all groups at once, because the replicas must not vote. The next start decides about the files. */
+    private void startAgain(String version) throws IOException, InterruptedException {
+        LOG.warn("the files of this node are older than what it has told other nodes, so it starts again");
+        stopAtOnce(() -> {});
+        notReady = "the node is starting";
+        sickDisk = "";
+        startWithCurrentFiles(version, null);
     }
 
     private synchronized void setNotReady(ApiServer server, String why) {
@@ -236,17 +284,23 @@ public final class Node implements Closeable {
      *     queue groups that push can still leave the node
      */
     public void halt(Runnable whenSilent) {
+        restart.close();
+        stopAtOnce(whenSilent);
+        LOG.info("node {} has halted", config.nodeId());
+    }
+
+    private void stopAtOnce(Runnable whenSilent) {
         drain = () -> {};
         try {
             disconnect.accept(whenSilent);
         } finally {
             steps.stopAll();
         }
-        LOG.info("node {} has halted", config.nodeId());
     }
 
     @Override
     public void close() {
+        restart.close();
         drain.run();
         steps.stopAll();
         LOG.info("node {} has stopped", config.nodeId());

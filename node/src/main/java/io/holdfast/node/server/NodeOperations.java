@@ -32,6 +32,8 @@ import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.NodeRow;
 import io.holdfast.internal.v1.NodeServiceGrpc;
+import io.holdfast.internal.v1.ReadTicksRequest;
+import io.holdfast.internal.v1.ReadTicksResponse;
 import io.holdfast.internal.v1.RegisterNodeCommand;
 import io.holdfast.internal.v1.RegisterRequest;
 import io.holdfast.internal.v1.RegisterResponse;
@@ -46,6 +48,7 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.Greetings;
 import io.holdfast.node.metadata.NodeDisk;
 import io.holdfast.node.metadata.NodeIdentity;
+import io.holdfast.node.metadata.OldFilesWatch;
 import io.holdfast.node.peer.GrpcFutures;
 import io.holdfast.node.placement.HandOvers;
 import io.holdfast.node.replica.Hibernation;
@@ -80,6 +83,7 @@ public final class NodeOperations {
     private final Executor senders;
     private final RateLimiter copyRate;
     private final Map<String, String> gatewayAddresses;
+    private volatile @Nullable OldFilesWatch oldFiles;
     private volatile @Nullable Formation formation;
     private volatile @Nullable MetadataReplica metadata;
     private volatile @Nullable ClusterState state;
@@ -109,6 +113,11 @@ public final class NodeOperations {
     public void serve(Hibernation groups, HandOvers moves) {
         handOvers = moves;
         hibernation = groups;
+    }
+
+    /** Answers questions about ticks from now on. */
+    public void serve(OldFilesWatch watch) {
+        oldFiles = watch;
     }
 
     public void joined(Formation cluster, MetadataReplica replica, ClusterState clusterState) {
@@ -171,6 +180,7 @@ public final class NodeOperations {
     public ApiService service() {
         return ApiService.of(NodeServiceGrpc.getServiceDescriptor())
                 .unary(NodeServiceGrpc.getHelloMethod(), this::hello)
+                .unary(NodeServiceGrpc.getReadTicksMethod(), this::readTicks)
                 .unary(NodeServiceGrpc.getRegisterMethod(), this::register)
                 .unary(NodeServiceGrpc.getSubmitMetadataMethod(), this::submitMetadata)
                 .unary(NodeServiceGrpc.getFollowMetadataMethod(), this::followMetadata)
@@ -182,6 +192,12 @@ public final class NodeOperations {
                 .unary(NodeServiceGrpc.getSealReplicaMethod(), this::sealReplica)
                 .streaming(NodeServiceGrpc.getFetchCheckpointMethod(), StreamOperation.answering(this::fetchCheckpoint))
                 .build();
+    }
+
+    private CompletableFuture<ReadTicksResponse> readTicks(RequestContext context, ReadTicksRequest request) {
+        OldFilesWatch watch = oldFiles;
+        return CompletableFuture.completedFuture(
+                watch == null ? ReadTicksResponse.getDefaultInstance() : watch.answer(request, metadata));
     }
 
     private CompletableFuture<RegisterResponse> register(RequestContext context, RegisterRequest request) {
