@@ -7,6 +7,7 @@ import io.holdfast.node.config.ConfigSource;
 import io.holdfast.node.config.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -84,7 +85,9 @@ final class ClassTraining {
     private static Node start(LocalNode node, String... settings) {
         try {
             Path config = node.folder().resolve("holdfast.yaml");
-            return Node.start(ConfigSource.load(config, Map.of(), List.of(settings)), Version.current(), reason -> {
+            List<String> flags = new ArrayList<>(List.of(settings));
+            flags.add(ConfigSource.NEW_CLUSTER);
+            return Node.start(ConfigSource.load(config, Map.of(), flags), Version.current(), reason -> {
                 throw new IllegalStateException(reason);
             });
         } catch (IOException | InterruptedException e) {
