@@ -8,9 +8,12 @@ image:
 # Number of nodes. Before you lower it, remove the last nodes from the cluster: holdfast node remove N.
 replicas: 3
 
-# Number of nodes that form the new cluster, at most "replicas". Further nodes join by themselves. If a cluster has grown from one
-# node, raise it to 3: the first pod then never forms a second cluster after it has lost its volume.
+# Number of nodes that form the new cluster, at most "replicas". Further nodes join by themselves.
 initialNodes: 3
+
+# Whether "helm install" forms the cluster, with a Job that runs "holdfast cluster init". "helm upgrade" never does. If you apply the
+# output of "helm template", as Argo CD does, set it to false when the cluster runs.
+init: true
 
 storage:
   size: 20Gi
@@ -58,8 +61,11 @@ certificates:
   # release "log" in the namespace "default":
   #   holdfast certificate create --out certs '*.log-nodes.default.svc' --alias log.default.svc
   #   kubectl create secret generic log-certificates --from-file=certs/any.log-nodes.default.svc
-  # Empty: anyone who can connect to a pod can read and change everything.
   secret: ""
+
+# true: run without certificates. Anyone who can connect to a pod can then read and change everything. The chart needs either this or
+# certificates.secret.
+insecure: false
 
 # Whether two nodes can run on one machine, where they fail together.
 #   spread: only if every machine of the Kubernetes cluster has a node already. Full, drained and tainted machines count too.

@@ -28,7 +28,14 @@ class HelmChartTest {
     private static final Path VALUES =
             Path.of("..", "deploy", "test", "chart-values.yaml").toAbsolutePath();
 
+    /** Without certificates, unless the values name some. */
     private static List<JsonNode> render(Map<String, Object> values, Path... files) throws Exception {
+        Map<String, Object> all = new HashMap<>(values);
+        all.put("insecure", true);
+        return renderOnly(all, files);
+    }
+
+    private static List<JsonNode> renderOnly(Map<String, Object> values, Path... files) throws Exception {
         TemplateCommand template = new Helm(CHART).template().withName("log").withNamespace("prod");
         values.forEach(template::set);
         List.of(files).forEach(template::withValuesFile);
@@ -74,6 +81,18 @@ class HelmChartTest {
     }
 
     @Test
+    void shouldTurnSecurityOffOnlyIfTheUserNamesThat() throws Exception {
+        assertThatThrownBy(() -> renderOnly(Map.of())).hasMessageContaining("set certificates.secret");
+        assertThatThrownBy(() -> renderOnly(Map.of("insecure", "no"))).hasMessageContaining("insecure=true");
+
+        assertThat(renderOnly(Map.of("certificates.secret", "keys")).toString()).doesNotContain("insecure");
+        assertThat(render(Map.of("certificates.secret", "keys")).toString()).doesNotContain("insecure");
+        assertThat(renderOnly(Map.of("insecure", true)).toString()).contains("insecure");
+        assertThat(renderOnly(Map.of("settings.HOLDFAST_SECURITY", "insecure")).toString())
+                .contains("insecure");
+    }
+
+    @Test
     void eachPodIsANodeThatTheOthersFind() throws Exception {
         JsonNode container = container(render(Map.of()));
         assertThat(container.at("/args/0").asString())
@@ -84,6 +103,23 @@ class HelmChartTest {
             assertThat(config.nodeId()).isEqualTo(pod + 1);
             assertThat(config.initialNodes()).hasSize(3).containsEntry(pod + 1, config.nodeAddress());
         }
+    }
+
+    @Test
+    void shouldFormTheClusterWithAJobAndGiveThePodsNoSuchPermission() throws Exception {
+        List<JsonNode> all = render(Map.of("certificates.secret", "keys"), VALUES);
+        JsonNode job = only(all, "Job", "log-init").at("/spec/template");
+        NodeConfig ofJob = configOf(job.at("/spec/containers/0"), 0);
+        NodeConfig ofPod = configOf(container(all), 0);
+
+        assertThat(ofPod.formAfter()).isNull();
+        assertThat(ofJob.initialNodes()).isEqualTo(ofPod.initialNodes());
+        assertThat(ofJob.security()).isEqualTo(ofPod.security());
+        assertThat(job.at("/spec/volumes/0/secret/secretName").asString()).isEqualTo("keys");
+        assertThat(job.at("/metadata/labels"))
+                .isNotEqualTo(only(all, "Service", "log").at("/spec/selector"));
+        assertThat(render(Map.of("init", false)))
+                .noneMatch(one -> one.get("kind").asString().equals("Job"));
     }
 
     /** A node that comes later names the ones that the cluster began with, not itself. */
@@ -220,6 +256,7 @@ class HelmChartTest {
         for (JsonNode pod : List.of(
                 only(all, "StatefulSet", "log").at("/spec/template/spec"),
                 only(all, "Deployment", "log-mirror").at("/spec/template/spec"),
+                only(all, "Job", "log-init").at("/spec/template/spec"),
                 new YAMLMapper()
                         .readTree(CHART.resolveSibling("recover-pod.yaml").toFile())
                         .get("spec"))) {

@@ -229,7 +229,6 @@ public final class NodeRepair implements Closeable {
                 DataFolders.PARTITIONS));
         formatFiles(data).forEach(file -> names.add(file.getFileName().toString()));
         setAside(names, aside);
-        Files.deleteIfExists(data.resolve(SecondClusterGuard.FILE));
         return aside;
     }
 
