@@ -83,12 +83,12 @@ kafka:
   partitions: 1
 
 cluster:
-  # The first nodes of the cluster, as id@host:node-port, with the same list on each. The cluster starts when all of them
-  # are up. Later, a node uses the list only to find the others. If you add a node, list existing nodes and not the new one.
+  # The first nodes of the cluster, as id@host:node-port, with the same list on each. When all of them are up, "holdfast cluster init"
+  # forms the cluster. Later, a node uses the list only to find the others. If you add a node, list existing nodes and not the new one.
   initial-nodes: 1@127.0.0.1:7403
-  # A node without data forms a new cluster only if no initial node knows one, and no other node has called it for this time.
-  # When a cluster has grown from one node, add the other nodes to that node's initial-nodes: it then never forms one alone.
-  form-after: 10s
+  # For tests: with a time such as 0s, a node without data forms a new cluster without that command, unless it learns of a cluster
+  # within this time. Only --set can give a time. A node refuses one in a file or in the environment, where it would stay.
+  form-after: ""
   # If a node does not answer for this time, the cluster copies its replicas to other nodes, if there are any that can take
   # them. A shorter time causes copies for nodes that would have returned.
   node-dead-after: 5m

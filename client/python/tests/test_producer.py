@@ -110,7 +110,8 @@ class ProducerTest(WithTopic):
     def test_outlives_wrong_use(self):
         with self.client.producer(self.topic) as producer, self.assertLogs("holdfast_client", "ERROR"):
             self.assertRaisesRegex(TypeError, "not int", producer.send, 5)
-            producer.send("0", on_done=lambda _: producer.flush()).result()
+            producer.send("0", on_done=lambda _: 1 / 0)
+            producer.flush()
             self.assertEqual(producer.send("1").result().offset, 1)
 
     def test_continues_in_a_topic_that_was_created_again(self):

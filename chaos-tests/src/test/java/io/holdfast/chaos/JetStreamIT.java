@@ -552,6 +552,26 @@ class JetStreamIT {
         assertThat(restored.messages()).isEqualTo(6);
     }
 
+    @Test
+    void shouldKeepTheLongDelaysOfNakAndBackoff() throws Exception {
+        JetStreamUser user = user(site, 1, "patient").create("");
+        user.consumer("naked", "");
+        user.consumer("silent", "backoff:[" + Duration.ofDays(400).toNanos() + ",100000000]");
+        user.publish("a");
+
+        user.fetch("naked", 1).get(0).nakWithDelay(Duration.ofDays(400));
+        user.fetch("silent", 1);
+
+        for (String group : List.of("naked", "silent")) {
+            await("a delay of 9,600 hours", PATIENCE, () -> site.client()
+                    .queueGroups()
+                    .explain(io.holdfast.client.TopicPartition.of("patient", 0), 0, group)
+                    .explanation()
+                    .toString()
+                    .matches(".*again in 9(599|600)h.*"));
+        }
+    }
+
     /** Its first job waits for a retry. */
     private JetStreamUser workQueue(String name, String settings) throws Exception {
         JetStreamUser user = user(site, 1, name).create(settings);

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.chaos.workload.PulsarCommand;
 import io.holdfast.chaos.workload.PulsarSocket;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.Partitioner;
 import io.holdfast.client.Position;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.SettledRetention;
@@ -456,7 +457,13 @@ class PulsarSubscriptionsIT {
     void shouldNotHoldBackANewPartitionForUnacknowledgedKeys(SubscriptionType type) throws Exception {
         topic += type;
         String[] keys = IntStream.range(0, 20).mapToObj(Integer::toString).toArray(String[]::new);
-        client.topics().create(topic, TopicConfig.builder().partitions(2).build());
+        client.topics()
+                .create(
+                        topic,
+                        TopicConfig.builder()
+                                .partitions(2)
+                                .partitioner(Partitioner.RANGES)
+                                .build());
         consumer(type).subscribe().close();
         send(keys);
         client.topics().update(topic, config -> config.partitions(3));

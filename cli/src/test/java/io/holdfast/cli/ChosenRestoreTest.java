@@ -105,7 +105,8 @@ class ChosenRestoreTest {
         write("trimmed", "too late");
         create("future");
         client.topics().trim(TopicPartition.of("trimmed", 0), 3);
-        client.topics().update("trimmed", config -> config.partitions(2).retainFor(Duration.ofHours(1)));
+        client.topics()
+                .updateMovingKeys("trimmed", config -> config.partitions(2).retainFor(Duration.ofHours(1)));
         List.of("deleted", "replaced").forEach(client.topics()::delete);
         create("replaced", "x");
         backup("create");
@@ -480,7 +481,12 @@ class ChosenRestoreTest {
     @Test
     void shouldRestoreIntoFewerNodesAndAboveALoweredMessageSize() throws IOException {
         client.topics()
-                .create("t", TopicConfig.builder().maxMessageBytes(2_000_000).build());
+                .create(
+                        "t",
+                        TopicConfig.builder()
+                                .replicas(1)
+                                .maxMessageBytes(2_000_000)
+                                .build());
         send(record("t", "x".repeat(1_500_000)).withDeliverAt(Instant.now().plus(Duration.ofDays(1))));
         TopicConfig lowered = client.topics()
                 .update("t", config -> config.maxMessageBytes(10_000))

@@ -344,6 +344,10 @@ public final class MirrorAdmin {
                 .build()));
     }
 
+    public MessageIdBackups messageIds() {
+        return new MessageIdBackups(calls);
+    }
+
     /** Like {@link BackupAdmin#restoreRetained}, but they replace other messages, and count as copies. */
     public int copyRetained(List<byte[]> messages) {
         return new BackupAdmin(calls).restoreRetained(messages, true);

@@ -82,7 +82,6 @@ final class NodeFoundation {
         DurableDirectory.createPrivate(data);
         steps.started("directory lock", DirectoryLock.take(data));
         format = DataFormat.check(data);
-        SecondClusterGuard.checkNotFound(data);
         disk = new DiskSpace(data, config.diskFreeBytesMin());
         threads = steps.started("threads", new NodeThreads());
         memory = new MemoryBudget(Runtime.getRuntime().maxMemory(), DirectMemory.max(), threads.requests);
@@ -167,7 +166,7 @@ final class NodeFoundation {
                 .build();
     }
 
-    private static @Nullable NodeTls tls(NodeConfig config, Steps steps) throws IOException {
+    static @Nullable NodeTls tls(NodeConfig config, Steps steps) throws IOException {
         Path certificates = config.security().certificates();
         if (certificates == null) {
             return null;

@@ -76,8 +76,8 @@ final class RestorePlan {
         return found;
     }
 
-    /** @param keepsRecords see {@link RestoredLimits} */
-    static RestorePlan of(HoldfastClient client, BackupFolder folder, RestoreChoice choice, boolean keepsRecords)
+    static RestorePlan of(
+            HoldfastClient client, BackupFolder folder, RestoreChoice choice, RestoredLimits.Decision decision)
             throws IOException {
         RestoreCheck check = new RestoreCheck(folder);
         check.plan(choice);
@@ -86,7 +86,7 @@ final class RestorePlan {
         }
         ClusterLevel.checkServed(client);
         RestorePlan plan = new RestorePlan(client, folder, choice);
-        plan.addTopics(RestoredLimits.of(folder, choice, keepsRecords, plan.notes::add));
+        plan.addTopics(RestoredLimits.of(folder, choice, decision, plan.notes::add));
         plan.noteLeftOut();
         return plan;
     }
@@ -108,6 +108,7 @@ final class RestorePlan {
                 unfinished.put(name, groups.of(topic));
             }
         }
+        limits.checkDecided();
         notes.addAll(groups.notes());
         notes.addAll(declarations.notes());
     }
@@ -240,7 +241,7 @@ final class RestorePlan {
     }
 
     private void noteLeftOut() {
-        notes.add("left out: " + Part.NEVER_COPIED);
+        notes.add("left out: " + Part.neverCopiedTo(client));
         if (!choice.isWhole()) {
             notes.add("left out with --topic: "
                     + Part.text(List.of(Part.RETAINED, Part.SESSIONS))

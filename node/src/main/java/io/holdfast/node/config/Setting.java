@@ -41,7 +41,7 @@ public enum Setting {
     KAFKA_CREATE_TOPICS("kafka.create-topics", "true"),
     KAFKA_PARTITIONS("kafka.partitions", "1"),
     CLUSTER_INITIAL_NODES("cluster.initial-nodes", "1@127.0.0.1:7403"),
-    CLUSTER_FORM_AFTER("cluster.form-after", "10s"),
+    CLUSTER_FORM_AFTER("cluster.form-after", ""),
     CLUSTER_NODE_DEAD_AFTER("cluster.node-dead-after", "5m"),
     CLUSTER_UPGRADE_AFTER("cluster.upgrade-after", "168h"),
     CLUSTER_COPY_RATE("cluster.copy-rate", "64MiB"),

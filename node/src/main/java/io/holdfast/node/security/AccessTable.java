@@ -302,7 +302,16 @@ final class AccessTable {
                 MirrorServiceGrpc.getSetMirrorRoleMethod(),
                 copying(one -> one.getTopic(), cluster(ACTION_ALTER), topic(ACTION_ALTER, one -> one.getTopic())));
         put(MirrorServiceGrpc.getDiscardDivergedMethod(), cluster(ACTION_ALTER));
-        // For a mirror, MirrorServices also checks ALTER for these six.
+        put(
+                MirrorServiceGrpc.getExportMessageIdsMethod(),
+                topic(ACTION_CONSUME, one -> one.getPartition().getTopic()));
+        // For a mirror, MirrorServices also checks ALTER for these seven.
+        put(
+                MirrorServiceGrpc.getCopyMessageIdsMethod(),
+                copying(
+                        one -> one.getPartition().getTopic(),
+                        cluster(ACTION_DESCRIBE),
+                        one -> filling(one.getPartition().getTopic())));
         put(
                 MirrorServiceGrpc.getCopyBatchesMethod(),
                 copying(

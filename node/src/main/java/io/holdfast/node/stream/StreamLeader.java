@@ -182,7 +182,12 @@ final class StreamLeader {
             }
         }
         return remove(offsets.build().toArray())
-                .thenComposeAsync(more -> purge(filter, left, removed + more), node.executor());
+                .thenComposeAsync(
+                        more -> more == 0 || removed > 0
+                                ? purge(filter, left, removed + more)
+                                : FutureFailures.caught(() -> purge(filter, left, more))
+                                        .exceptionally(Errors::afterChange),
+                        node.executor());
     }
 
     /** Takes the removed records out of the log, except those that a holder still needs. */

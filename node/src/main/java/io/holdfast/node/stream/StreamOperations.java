@@ -5,6 +5,7 @@ import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.consensus.metadata.Mirrors;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicUse;
@@ -130,6 +131,9 @@ final class StreamOperations {
     CompletableFuture<DeleteRecordResponse> delete(RequestContext context, DeleteRecordRequest request) {
         TopicRow topic = node.state().topic(request.getTopic());
         checkMayDelete(topic);
+        if (request.getErase() && !node.state().image().supports(FeatureLevel.SIXTH)) {
+            throw StreamLeader.cannotErase("the cluster has not yet reached feature level " + FeatureLevel.SIXTH);
+        }
         long offset = request.getOffset();
         return atLeader(
                 context,
@@ -142,7 +146,8 @@ final class StreamOperations {
                                 ErrorReason.ERROR_REASON_RECORD_NOT_FOUND,
                                 "check the offset: the stream has no record at " + Long.toUnsignedString(offset));
                     }
-                    return released(replica, leaders.of(replica).remove(offset))
+                    StreamLeader leader = leaders.of(replica);
+                    return released(replica, request.getErase() ? leader.erase(offset) : leader.remove(offset))
                             .thenApply(ok -> DeleteRecordResponse.newBuilder()
                                     .setHeader(node.headers().header())
                                     .build());
