@@ -146,6 +146,24 @@ class FixtureWriterTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void writeLevel6(String engine) throws Exception {
+        try (FixtureNode node = startWithCheckpoints(engine)) {
+            writeLevel6(node, "checkpoint");
+            restartAfterTheLastCheckpoint(node);
+            writeLevel6(node, "log");
+            keep(node, engine, "additions");
+        }
+    }
+
+    private void writeLevel6(FixtureNode node, String place) throws IOException, InterruptedException {
+        StoredLevel6 level6 = new StoredLevel6(node.client, place);
+        level6.write();
+        node.runBackup("create", folder.resolve(place));
+        node.runBackup("restore", folder.resolve(place), level6.restoredTopic());
+    }
+
     /** The commands that follow deletions in the tier, and an adoption. The fixture does not have the remaining objects. */
     @Test
     void writeSweptTier() throws Exception {

@@ -146,7 +146,7 @@ class FixturesTest {
 
     /** At level 4, some entries have moved there from the files of Ratis. */
     @ParameterizedTest
-    @ValueSource(ints = {4, 5})
+    @ValueSource(ints = {4, 5, 6})
     void shouldOpenTheJournalOfRatisWithSmallAndLargeEntries(int level) throws Exception {
         Path data = unzip(level, "ratis-journal");
         assertThat(StoredLargeEntries.isInJournal(data.resolve("raft"), "between"))
@@ -632,6 +632,28 @@ class FixturesTest {
                 level5.assertKept();
                 level5.assertDirectoryKept();
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "shared"})
+    void shouldOpenWhatLevel6Adds(String engine) throws Exception {
+        try (Node node = OneNode.start(unzip(6, engine + "-additions"), host, "partitions.engine=" + engine);
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            for (String place : StoredLevel6.PLACES) {
+                new StoredLevel6(client, place).assertKept();
+                new StoredLevel6(client, place).assertDirectoryKept();
+            }
+        }
+    }
+
+    @Test
+    void shouldRestoreWhatLevel6Adds() throws Exception {
+        try (Node node = OneNode.start(folder.resolve("data"), host, "partitions.engine=" + restoringEngine());
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            CommandRun.output("backup", "restore", unzip(6, "additions-backup").toString(), "-a", node.address());
+
+            StoredLevel6.PLACES.forEach(place -> new StoredLevel6(client, place).assertKept());
         }
     }
 
