@@ -222,9 +222,13 @@ public final class BackupAdmin {
             }
             return end;
         } catch (HoldfastException e) {
-            if (e.reason() == ErrorReason.EXPECTED_OFFSET_MISMATCH
-                    && topics.offset(partition, Position.latest()) == after) {
-                return after; // an earlier attempt, whose outcome was unknown, has done it
+            try {
+                if (e.reason() == ErrorReason.EXPECTED_OFFSET_MISMATCH
+                        && topics.offset(partition, Position.latest()) == after) {
+                    return after; // an earlier attempt, whose outcome was unknown, has done it
+                }
+            } catch (HoldfastException lookup) {
+                throw e.outcome() == WriteOutcome.NOT_APPLIED ? lookup : lookup.afterUnknown();
             }
             throw e;
         }
