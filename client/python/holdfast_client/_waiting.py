@@ -86,7 +86,9 @@ class _Await(Step):
     failure: Exception | None = None
 
     def in_thread(self) -> None:
-        self.is_done, self.failure = True, TypeError("use AsyncClient: a blocking client cannot await this function")
+        self.is_done, self.result = True, self.pending  # such as the receipt of a send
+        if inspect.iscoroutine(self.pending) or asyncio.isfuture(self.pending):
+            self.failure = TypeError("use AsyncClient: a blocking client cannot await this function")
 
     async def in_task(self) -> None:
         try:
