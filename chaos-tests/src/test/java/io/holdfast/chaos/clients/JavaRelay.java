@@ -9,7 +9,6 @@ import io.holdfast.client.QueueSettings;
 import io.holdfast.client.QueueWorker;
 import io.holdfast.client.ReceivedRecord;
 import java.time.Duration;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /**
@@ -26,7 +25,7 @@ final class JavaRelay {
         String group = args[3];
         try (HoldfastClient client = HoldfastClient.connect(args[1]);
                 Producer producer = client.newProducer()) {
-            Consumer<ReceivedRecord> relay = record -> producer.send(ProducerRecord.of(group, key(), record.value()));
+            Consumer<ReceivedRecord> relay = record -> producer.send(ProducerRecord.of(group, new byte[KEY_BYTES], record.value()));
             if (args[0].equals("relay-jobs")) {
                 try (QueueWorker _ = client.newQueueWorker(QueueSettings.of(topic, group), 8, relay::accept)) {
                     Thread.currentThread().join();
@@ -38,12 +37,5 @@ final class JavaRelay {
                 }
             }
         }
-    }
-
-    /** The rate of a topic counts compressed bytes. */
-    private static byte[] key() {
-        byte[] key = new byte[KEY_BYTES];
-        ThreadLocalRandom.current().nextBytes(key);
-        return key;
     }
 }
