@@ -154,11 +154,14 @@ class NsqIT {
 
         reader.write("REQ " + reader.next().id() + " " + Duration.ofDays(400).toMillis() + "\n");
 
-        await("a delay of 9,600 hours", PATIENCE, () -> client.queueGroups()
-                .explain(TopicPartition.of("patient", 0), 0, "c")
-                .explanation()
-                .toString()
-                .matches(".*again in 9(599|600)h.*"));
+        await(
+                "a delay of 9,600 hours",
+                PATIENCE,
+                () -> client.queueGroups()
+                        .explain(TopicPartition.of("patient", 0), 0, "c")
+                        .explanation()
+                        .toString()
+                        .matches(".*again in 9(599|600)h.*"));
     }
 
     @Test

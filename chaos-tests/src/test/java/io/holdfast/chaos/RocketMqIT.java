@@ -210,17 +210,22 @@ class RocketMqIT {
     @Test
     void shouldStoreTheLargestBatchInOnePiece() throws Exception {
         create("bulk");
-        List<Message> batch = Stream.generate(() -> new Message("bulk", new byte[150])).limit(10_000).toList();
-        batch.forEach(message -> "abcdefg".chars().forEach(name -> message.putUserProperty(Character.toString(name), "1")));
+        List<Message> batch = Stream.generate(() -> new Message("bulk", new byte[150]))
+                .limit(10_000)
+                .toList();
+        batch.forEach(
+                message -> "abcdefg".chars().forEach(name -> message.putUserProperty(Character.toString(name), "1")));
 
         for (MessageQueue queue : producer.fetchPublishMessageQueues("bulk")) {
             producer.send(batch, queue, PATIENCE.toMillis());
         }
 
-        try (Reader reader = client.newReader(ReaderSettings.builder("bulk").from(Position.earliest()).build())) {
+        try (Reader reader = client.newReader(
+                ReaderSettings.builder("bulk").from(Position.earliest()).build())) {
             List<ReceivedRecord> stored = Streams.stream(reader).toList();
             assertThat(stored).hasSize(30_000);
-            assertThat(stored.stream().map(ReceivedRecord::appendTimeMs).distinct()).hasSizeLessThanOrEqualTo(3);
+            assertThat(stored.stream().map(ReceivedRecord::appendTimeMs).distinct())
+                    .hasSizeLessThanOrEqualTo(3);
         }
     }
 

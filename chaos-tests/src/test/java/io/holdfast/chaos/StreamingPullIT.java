@@ -128,18 +128,23 @@ class StreamingPullIT extends HealthyCluster {
         assertThat(List.of(few.getCode(), many.getCode()))
                 .as("clients must not take the first id for failed")
                 .containsOnly(Code.ABORTED.value());
-        assertThat(Status.fromThrowable(catchThrowable(() -> acknowledge(2, ids.subList(1, 500)))).getCode())
+        assertThat(Status.fromThrowable(catchThrowable(() -> acknowledge(2, ids.subList(1, 500))))
+                        .getCode())
                 .isEqualTo(Code.INVALID_ARGUMENT);
 
         ManagedChannel roomy = ManagedChannelBuilder.forTarget(cluster.address(2))
                 .usePlaintext()
                 .maxInboundMetadataSize(4 << 20)
                 .build();
-        var all = AcknowledgeRequest.newBuilder().setSubscription(name).addAllAckIds(ids).build();
+        var all = AcknowledgeRequest.newBuilder()
+                .setSubscription(name)
+                .addAllAckIds(ids)
+                .build();
         com.google.rpc.Status listed = StatusProto.fromThrowable(
                 catchThrowable(() -> SubscriberGrpc.newBlockingStub(roomy).acknowledge(all)));
         roomy.shutdownNow();
-        assertThat(listed.getDetails(0).unpack(ErrorInfo.class).getMetadataMap()).containsOnlyKeys(ids.subList(1, 500));
+        assertThat(listed.getDetails(0).unpack(ErrorInfo.class).getMetadataMap())
+                .containsOnlyKeys(ids.subList(1, 500));
         acknowledge(2, ids.subList(0, 1));
     }
 

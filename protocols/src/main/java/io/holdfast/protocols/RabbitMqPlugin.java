@@ -52,7 +52,12 @@ public final class RabbitMqPlugin implements ProtocolPlugin {
         CoreServices core = host.core();
         Broker started = host.started(
                 "broker", new Broker(core.node(), startQueues(host), core.router(), core.bus(), core.api()));
-        host.started("relay", SubjectQueues.serve(started.parts(), core.log().appends(), core.queueGroups().directLetters()));
+        host.started(
+                "relay",
+                SubjectQueues.serve(
+                        started.parts(),
+                        core.log().appends(),
+                        core.queueGroups().directLetters()));
         broker = started;
         host.setBroker(started);
         ContentMemory memory = new ContentMemory(core.node().memory().share(MemoryUse.UNCOMMITTED));

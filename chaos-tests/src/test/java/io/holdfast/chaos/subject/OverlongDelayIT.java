@@ -32,7 +32,12 @@ class OverlongDelayIT {
                 HoldfastClient client = cluster.connect();
                 Producer producer = client.newProducer();
                 AmqpClients amqp = new AmqpClients()) {
-            client.topics().create("reminders", TopicConfig.builder().subjects(List.of("reminder.>")).build());
+            client.topics()
+                    .create(
+                            "reminders",
+                            TopicConfig.builder()
+                                    .subjects(List.of("reminder.>"))
+                                    .build());
             PreparedRecord old = producer.prepare("shop", delayed(400)).join();
             Channel channel = amqp.connect(cluster.amqpAddress(1)).createChannel();
             channel.queueDeclare("yearly", true, false, false, Map.of());
@@ -43,7 +48,10 @@ class OverlongDelayIT {
             producer.send(delayed(0)).join();
 
             for (String letters : List.of("yearly.declared.dlq", "amq.temporary.declared.dlq")) {
-                await("the dead letter in " + letters, PATIENCE, () -> values(client, letters).contains("400 days"));
+                await(
+                        "the dead letter in " + letters,
+                        PATIENCE,
+                        () -> values(client, letters).contains("400 days"));
             }
             await("the next record", PATIENCE, () -> values(client, "yearly").equals(List.of("0 days")));
             assertThat(client.schedules().list("yearly", "", 1).totalRecords()).isZero();
@@ -62,8 +70,11 @@ class OverlongDelayIT {
         if (client.topics().list(topic).isEmpty()) {
             return List.of();
         }
-        try (Reader reader = client.newReader(ReaderSettings.builder(topic).from(Position.earliest()).build())) {
-            return Streams.stream(reader).map(one -> new String(one.value(), UTF_8)).toList();
+        try (Reader reader = client.newReader(
+                ReaderSettings.builder(topic).from(Position.earliest()).build())) {
+            return Streams.stream(reader)
+                    .map(one -> new String(one.value(), UTF_8))
+                    .toList();
         }
     }
 }

@@ -35,8 +35,8 @@ public final class DirectLetters {
             return storeOfTemporary(queue.getDeclaration().getNamespace(), name, message, reason);
         }
         MetadataImage image = node.state().image();
-        GroupRow group =
-                image.groups().get(queue.getLogged().getTopic(), queue.getLogged().getGroup());
+        GroupRow group = image.groups()
+                .get(queue.getLogged().getTopic(), queue.getLogged().getGroup());
         return group == null
                 ? CompletableFuture.completedFuture(null)
                 : append(writer.topic(image, group), name, message, reason);

@@ -32,7 +32,8 @@ final class TemporaryDeadLetterRoute implements DeadLetterRoute {
                 .send(namespace, queue, exchange, routingKey, message, cause, attempts)
                 .thenCompose(result -> result == Result.STORED
                         ? CompletableFuture.completedFuture(result)
-                        : letters.storeOfTemporary(namespace, queue, message, cause.name().toLowerCase(Locale.ROOT))
+                        : letters.storeOfTemporary(
+                                        namespace, queue, message, cause.name().toLowerCase(Locale.ROOT))
                                 .thenApply(stored -> result));
     }
 }

@@ -203,7 +203,8 @@ final class DurableSource implements MessageSource, MessageReceiver {
                 connection.holdUntil(accepted, (long) SETTLEMENT_BYTES * unsure.size());
             }
         }
-        // The client may never name the other messages again. After a cumulative acknowledgement, the next one covers them.
+        // The client may never name the other messages again. After a cumulative acknowledgement, the next one covers
+        // them.
         if (!isCumulative && ack.getMessageIdsList().stream().anyMatch(batch::isAmbiguous)) {
             List<Long> others = batch.offsets();
             batch.close();

@@ -263,7 +263,8 @@ final class PulsarConsumer {
         if (messageId.getLedgerId() > topicId) {
             throw foreignId();
         }
-        // A reader that reconnects names a lower ledger if its topic was created again. Its program would never see a refusal.
+        // A reader that reconnects names a lower ledger if its topic was created again. Its program would never see a
+        // refusal.
         if (messageId.getLedgerId() != topicId || messageId.getEntryId() < 0) {
             return Start.newBuilder().setEarliest(true).build();
         }

@@ -88,8 +88,7 @@ class TopicWriterTest {
                         result -> {},
                         false,
                         null,
-                        new PendingRecord.Placement(
-                                partition, i == 0)))
+                        new PendingRecord.Placement(partition, i == 0)))
                 .toArray(PendingRecord[]::new));
     }
 

@@ -133,7 +133,8 @@ class NumberedPublisherTest {
         assertThat(fitting).isCompleted();
         RouterScene.assertRefused(
                 ErrorReason.ERROR_REASON_RECORD_TOO_LARGE,
-                () -> send(publisher, large, LongStream.range(2, 30).boxed().toArray(Long[]::new)).getNow(List.of()));
+                () -> send(publisher, large, LongStream.range(2, 30).boxed().toArray(Long[]::new))
+                        .getNow(List.of()));
     }
 
     @Test

@@ -78,7 +78,8 @@ public final class PullCalls {
         return settle(context, request.getSubscription(), acks, false);
     }
 
-    private CompletableFuture<Empty> settle(RequestContext context, String name, Acknowledgements acks, boolean mayRepeatAll) {
+    private CompletableFuture<Empty> settle(
+            RequestContext context, String name, Acknowledgements acks, boolean mayRepeatAll) {
         if (acks.isEmpty()) {
             throw Refusal.invalid("send at least one ack id");
         }

@@ -218,7 +218,8 @@ final class PartitionRelay {
                 .prove()
                 .thenComposeAsync(
                         ok -> replica.relay().mayHaveQueues()
-                                ? new RelayPass(parts, routes, letters, replica, isWanted, cursor.recordsMax).run(ranges, stable)
+                                ? new RelayPass(parts, routes, letters, replica, isWanted, cursor.recordsMax)
+                                        .run(ranges, stable)
                                 : CompletableFuture.completedFuture(new RelayPass.Result(stable, Map.of())),
                         thread)
                 .whenCompleteAsync(

@@ -96,7 +96,9 @@ final class SubjectRoutes {
 
     private BrokerMessage message(Match match) {
         BrokerMessage message = match.message == null ? message(match.live) : match.message;
-        return isSecured && match.live.origin() != LiveMessage.Origin.PUBLISHER // the log does not say who has written it
+        return isSecured
+                        && match.live.origin()
+                                != LiveMessage.Origin.PUBLISHER // the log does not say who has written it
                 ? message.withProperties(message.properties().with(MessageProperty.USER_ID, null))
                 : message;
     }

@@ -17,9 +17,8 @@ import java.util.function.BooleanSupplier;
  * @param hasOnlyRoot whether the cluster has no other namespace that the client could mean
  */
 record ClusterHosts(Set<String> names, BooleanSupplier hasOnlyRoot) {
-    private static final CharMatcher OF_HOSTS = CharMatcher.inRange('a', 'z')
-            .or(CharMatcher.inRange('0', '9'))
-            .or(CharMatcher.anyOf(".-_:[]"));
+    private static final CharMatcher OF_HOSTS =
+            CharMatcher.inRange('a', 'z').or(CharMatcher.inRange('0', '9')).or(CharMatcher.anyOf(".-_:[]"));
 
     static ClusterHosts of(NodeConfig config, BooleanSupplier hasOnlyRoot) {
         Set<String> names = new HashSet<>(config.httpHosts());

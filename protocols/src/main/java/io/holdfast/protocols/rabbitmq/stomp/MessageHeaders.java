@@ -71,7 +71,8 @@ final class MessageHeaders {
             if (property != null) {
                 set(properties, property, send, value);
             } else if (name.equals(JmsFields.DELAY)) {
-                headers.put(BrokerMessage.DELAY, TypedValues.of(Objects.toString(send.number(name, 0, Long.MAX_VALUE))));
+                headers.put(
+                        BrokerMessage.DELAY, TypedValues.of(Objects.toString(send.number(name, 0, Long.MAX_VALUE))));
             } else if (!OF_SEND.contains(name)) {
                 headers.put(checked(name, value), TypedValues.of(value));
             }

@@ -175,10 +175,11 @@ final class StompConnection implements CommandConnection.Protocol {
 
     private CompletableFuture<BrokerSession> open(ConnectFrame login) {
         CompletableFuture<BrokerSession> opened = open(login.host())
-                .exceptionallyCompose(failure -> Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_NAMESPACE_NOT_FOUND
-                                && shared.hosts().contains(login.host())
-                        ? open(ConnectFrame.DEFAULT_NAMESPACE)
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(
+                        failure -> Errors.refusal(failure).reason() == ErrorReason.ERROR_REASON_NAMESPACE_NOT_FOUND
+                                        && shared.hosts().contains(login.host())
+                                ? open(ConnectFrame.DEFAULT_NAMESPACE)
+                                : CompletableFuture.failedFuture(failure));
         opened.thenAccept(known -> connection.socket().closed().thenRun(known::close));
         return opened;
     }

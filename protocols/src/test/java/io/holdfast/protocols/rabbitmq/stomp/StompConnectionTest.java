@@ -422,7 +422,9 @@ class StompConnectionTest {
                 "SEND", Map.of("AMQ_SCHEDULED_DELAY", ByteString.copyFromUtf8("5000")), ByteString.EMPTY);
         connect();
 
-        assertThat(MessageHeaders.toMessage(send, StompDestination.parse("/queue/q"), 0).delayMs()).isEqualTo(5_000);
+        assertThat(MessageHeaders.toMessage(send, StompDestination.parse("/queue/q"), 0)
+                        .delayMs())
+                .isEqualTo(5_000);
         assertThat(say("SEND|destination:/topic/a|AMQ_SCHEDULED_CRON:0 0 * * *||^"))
                 .startsWith("ERROR|message:Invalid header|");
         assertThat(broker.calls).isEmpty();
