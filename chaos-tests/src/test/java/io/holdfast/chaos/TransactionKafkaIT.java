@@ -120,7 +120,8 @@ class TransactionKafkaIT extends KafkaCluster {
 
     /** librdkafka keeps its epoch too. */
     @Test
-    void shouldRestoreTheTransactionsThatAProducerWithOneEpochHasCommittedByATime(@TempDir Path folder) throws Exception {
+    void shouldRestoreTheTransactionsThatAProducerWithOneEpochHasCommittedByATime(@TempDir Path folder)
+            throws Exception {
         String address = cluster.address(1);
         CommandLineRun.run(0, "backup", "create", folder.toString(), "-a", address);
         Instant at;
@@ -129,14 +130,16 @@ class TransactionKafkaIT extends KafkaCluster {
             producer.commitTransaction();
             begin(producer, "open");
             at = Instant.now();
-            TestCluster.await("a later time", TestCluster.PATIENCE, () -> System.currentTimeMillis() > at.toEpochMilli());
+            TestCluster.await(
+                    "a later time", TestCluster.PATIENCE, () -> System.currentTimeMillis() > at.toEpochMilli());
             write(producer, second, "open");
             producer.commitTransaction();
         }
         CommandLineRun.run(0, "backup", "create", folder.toString(), "-a", address);
 
         String copy = name + "-then";
-        CommandLineRun.run(0, "backup", "restore", folder.toString(), "--at=" + at, "-t", name + "=" + copy, "-a", address);
+        CommandLineRun.run(
+                0, "backup", "restore", folder.toString(), "--at=" + at, "-t", name + "=" + copy, "-a", address);
 
         assertThat(readToEnd(new TopicPartition(copy, 0), COMMITTED)).containsExactly("committed");
     }

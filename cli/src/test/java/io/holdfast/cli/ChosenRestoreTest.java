@@ -630,7 +630,8 @@ class ChosenRestoreTest {
     void shouldKnowTheMessageIdsOfKeptDeletedAndScheduledRecordsAfterARestore() {
         Duration day = Duration.ofDays(1);
         client.topics().create("t", TopicConfig.builder().dedupWindow(day).build());
-        ProducerRecord scheduled = withId("scheduled").withDeliverAt(Instant.now().plus(day));
+        ProducerRecord scheduled =
+                withId("scheduled").withDeliverAt(Instant.now().plus(day));
         List.of(withId("deleted"), withId("kept"), scheduled).forEach(ChosenRestoreTest::send);
         client.topics().trim(TopicPartition.of("t", 0), 1);
         backup("create");
@@ -778,8 +779,7 @@ class ChosenRestoreTest {
         clear();
         ResumedRestoreTest.replaceInBackup(folder, "987654321", "3000");
 
-        assertThat(backup("restore").err())
-                .contains("holdfast topic update table --retain-bytes 3000");
+        assertThat(backup("restore").err()).contains("holdfast topic update table --retain-bytes 3000");
 
         assertThat(client.topics().get("table").config().retainBytes()).isZero();
     }

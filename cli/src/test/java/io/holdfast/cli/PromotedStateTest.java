@@ -172,8 +172,8 @@ class PromotedStateTest {
         List<String> sendOnce(String... ids) {
             try (Producer producer = client.newProducer()) {
                 return Stream.of(ids)
-                        .filter(id -> !producer.send(
-                                        ProducerRecord.of("once", null, new byte[1]).withMessageId(id))
+                        .filter(id -> !producer.send(ProducerRecord.of("once", null, new byte[1])
+                                        .withMessageId(id))
                                 .join()
                                 .duplicate())
                         .toList();
@@ -392,7 +392,8 @@ class PromotedStateTest {
         MirrorStatus mirror = standby.client.mirrors().describe("once").status();
         assertThatThrownBy(() -> ids.copy(mirror, 0, new byte[] {-1})).hasMessageContaining("not valid");
 
-        ExportedPage page = main.client.mirrors().messageIds().export(main.client.topics().get("once"), 0, "");
+        ExportedPage page =
+                main.client.mirrors().messageIds().export(main.client.topics().get("once"), 0, "");
         ids.copy(mirror, 0, page.items().getFirst());
         standby.run("mirror promote once --force");
 

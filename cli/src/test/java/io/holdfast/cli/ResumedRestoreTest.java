@@ -170,7 +170,9 @@ class ResumedRestoreTest {
         try (Node node = OneNode.start(directory.resolve("data"), HOST);
                 HoldfastClient client = HoldfastClient.connect(node.address())) {
             client.topics()
-                    .create("t", TopicConfig.builder().retainFor(Duration.ofHours(1)).build());
+                    .create(
+                            "t",
+                            TopicConfig.builder().retainFor(Duration.ofHours(1)).build());
             try (Producer producer = client.newProducer()) {
                 producer.send(record("a")).join();
                 producer.send(record("later").withDeliverAt(Instant.now().plus(Duration.ofDays(1))))
@@ -182,7 +184,8 @@ class ResumedRestoreTest {
             assertThatThrownBy(
                             () -> DisturbedRestore.run(client, folder, () -> WallClock.setOffset(Duration.ofHours(2))))
                     .hasMessageContaining("would delete up to 1 records of the backup");
-            CommandRun.output("backup", "restore", folder.toString(), "--resume", "--keep-records", "-a", node.address());
+            CommandRun.output(
+                    "backup", "restore", folder.toString(), "--resume", "--keep-records", "-a", node.address());
 
             assertThat(client.topics().get("t").config().retainFor()).isNull();
             assertThat(StoredState.values(client, "t")).containsExactly("a");

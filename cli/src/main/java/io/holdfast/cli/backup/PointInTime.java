@@ -92,9 +92,10 @@ final class PointInTime {
             throws IOException {
         chooseTopics(isWanted);
         if (transactions == Decision.NONE && spanning.mayIncludeEarlierOnes()) {
-            throw new ConfigException("add --split-transactions to restore all committed records up to that time, or"
-                    + " --whole-transactions to leave out all that may belong to an open transaction: the records are from"
-                    + " below feature level 6, and do not show where a transaction of librdkafka or an older Kafka client ends");
+            throw new ConfigException(
+                    "add --split-transactions to restore all committed records up to that time, or"
+                            + " --whole-transactions to leave out all that may belong to an open transaction: the records are from"
+                            + " below feature level 6, and do not show where a transaction of librdkafka or an older Kafka client ends");
         }
         boolean splitsTransactions = transactions == Decision.SPLIT;
         if (!splitsTransactions && spanning.producers() > 0) {

@@ -102,8 +102,9 @@ record RestoredLimits(
     /** @throws ConfigException if the limits of a planned topic would delete restored records, and the user has not decided */
     void checkDecided() {
         if (!obstacles.isEmpty()) {
-            throw new ConfigException("add --keep-records to restore without limits of age and size, or --apply-retention"
-                    + " to let them delete restored records at once: " + String.join(", ", obstacles));
+            throw new ConfigException(
+                    "add --keep-records to restore without limits of age and size, or --apply-retention"
+                            + " to let them delete restored records at once: " + String.join(", ", obstacles));
         }
     }
 

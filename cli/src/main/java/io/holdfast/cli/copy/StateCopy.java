@@ -180,8 +180,10 @@ public final class StateCopy {
         for (int p = 0; p < topic.from().partitions().size(); p++) {
             int partition = p;
             if (topic.isPromoting() || topic.fits(p)) {
-                try (Stream<byte[]> pages = original.messageIds(topic.from().status().topic(), p)) {
-                    pages.forEach(ids -> client.mirrors().messageIds().copy(topic.to().status(), partition, ids));
+                try (Stream<byte[]> pages =
+                        original.messageIds(topic.from().status().topic(), p)) {
+                    pages.forEach(
+                            ids -> client.mirrors().messageIds().copy(topic.to().status(), partition, ids));
                 }
             }
         }

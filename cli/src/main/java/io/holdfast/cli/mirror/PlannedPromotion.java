@@ -214,7 +214,8 @@ final class PlannedPromotion implements AutoCloseable {
     private String membersOrRetention() throws IOException {
         String members = members();
         return members.isEmpty() && waits.forRetention
-                ? first(topic -> RetentionCheck.ofPromotion(client, Objects.requireNonNull(topic.lineage()).copied()))
+                ? first(topic -> RetentionCheck.ofPromotion(
+                        client, Objects.requireNonNull(topic.lineage()).copied()))
                 : members;
     }
 

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 
 /** Copies the parts that must be listed in full, beside the rounds of a mirror and less often. For one thread, and one of its own. */
 final class SlowCopy implements AutoCloseable {
-    static final Set<Part> PARTS =
-            EnumSet.of(Part.NUMBERS, Part.SCHEDULED, Part.MESSAGE_IDS, Part.RETAINED, Part.SESSIONS, Part.SNAPSHOTS, Part.USERS);
+    static final Set<Part> PARTS = EnumSet.of(
+            Part.NUMBERS, Part.SCHEDULED, Part.MESSAGE_IDS, Part.RETAINED, Part.SESSIONS, Part.SNAPSHOTS, Part.USERS);
 
     private static final Duration PAUSE_MIN = Duration.ofSeconds(30);
     /** So that passes over long lists take a small part of the time. */

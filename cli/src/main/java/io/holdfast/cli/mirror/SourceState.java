@@ -73,8 +73,8 @@ record SourceState(
             return List.of(
                     "left out: users and permissions, the state of producers, and the positions of share groups");
         }
-        List<String> lines = new ArrayList<>(
-                List.of("left out: " + (userChoice == UserChoice.NONE ? Part.USERS + ", " : "") + Part.neverCopiedTo(target)));
+        List<String> lines = new ArrayList<>(List.of(
+                "left out: " + (userChoice == UserChoice.NONE ? Part.USERS + ", " : "") + Part.neverCopiedTo(target)));
         if (!choice.isWhole()) {
             lines.add(
                     "left out: the retained messages and sessions of MQTT, and the namespaces and consumer groups that use none of the topics. They come only with the pattern '*'");

@@ -23,7 +23,9 @@ class SpanningTransactionsTest {
         List.of(withEpoch(7), committed, open).forEach(frame -> spanning.add(frame, true));
         List.of(open, numbered((1L << 31) + 1)).forEach(frame -> spanning.add(frame, false));
 
-        assertThat(List.of(withEpoch(7), committed, open)).map(spanning::includes).containsExactly(false, false, true);
+        assertThat(List.of(withEpoch(7), committed, open))
+                .map(spanning::includes)
+                .containsExactly(false, false, true);
         assertThat(spanning.mayIncludeEarlierOnes()).isFalse();
     }
 

@@ -102,9 +102,13 @@ final class DedupRows {
     void deleteBelow(long floor, long idsMax) throws IOException {
         for (long left = idsMax; left > 0 && firstNumber < floor; left -= DELETED_PER_UPDATE) {
             List<KnownId> oldest = new ArrayList<>();
-            scan(firstNumber, known -> known.number() < floor && oldest.add(known) && oldest.size() < DELETED_PER_UPDATE);
+            scan(
+                    firstNumber,
+                    known -> known.number() < floor && oldest.add(known) && oldest.size() < DELETED_PER_UPDATE);
             delete(oldest);
-            firstNumber = oldest.size() < DELETED_PER_UPDATE ? floor : oldest.getLast().number() + 1;
+            firstNumber = oldest.size() < DELETED_PER_UPDATE
+                    ? floor
+                    : oldest.getLast().number() + 1;
         }
     }
 

@@ -30,7 +30,8 @@ class DedupSimulationTest {
     Path folder;
 
     /** Ids that come, and, for each, where a record with it was; null for nowhere. */
-    private record Entry(List<MessageId> ids, long nowMs, long windowMs, boolean keepsAll, List<@Nullable KnownId> answers) {}
+    private record Entry(
+            List<MessageId> ids, long nowMs, long windowMs, boolean keepsAll, List<@Nullable KnownId> answers) {}
 
     /** The list of all that ever were. */
     private static final class Model {

@@ -161,7 +161,9 @@ public final class AppendValidator {
         for (RecordBatch part : parts) {
             Sequence place = Sequences.part(sequence, records, part.recordCount());
             appends.add(new BatchAppend(
-                    stored(part, terms.transaction()).bytes(), checkSequence(part, place), terms.withTimestampOf(part)));
+                    stored(part, terms.transaction()).bytes(),
+                    checkSequence(part, place),
+                    terms.withTimestampOf(part)));
             records += part.recordCount();
         }
         return appends;

@@ -145,7 +145,9 @@ public final class BackupOperations {
     private long idsWindowMs(GroupId group) {
         MetadataImage image = node.state().image();
         TopicRow topic = image.topic(group.topicId());
-        return topic == null || !image.supports(FeatureLevel.SIXTH) ? 0 : BatchPublisher.dedupWindowMs(topic.getConfig());
+        return topic == null || !image.supports(FeatureLevel.SIXTH)
+                ? 0
+                : BatchPublisher.dedupWindowMs(topic.getConfig());
     }
 
     private static boolean isOnlyReport(CopyBatchesRequest request) {

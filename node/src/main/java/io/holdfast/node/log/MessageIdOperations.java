@@ -54,7 +54,8 @@ public record MessageIdOperations(NodeContext node, AppendValidator appends) {
 
     /** Streams and compaction delete anywhere in the log. Without a window, a topic has the ids of sends, which no record has. */
     private static DedupTable.Page page(PartitionReplica replica, TopicConfig topic, long fromNumber) {
-        boolean hasAllFromStart = BatchPublisher.dedupWindowMs(topic) > 0 && !topic.hasStream() && !topic.hasCompaction();
+        boolean hasAllFromStart =
+                BatchPublisher.dedupWindowMs(topic) > 0 && !topic.hasStream() && !topic.hasCompaction();
         long intactFrom = hasAllFromStart ? replica.log().firstOffset() : Long.MAX_VALUE;
         long sinceMs = replica.nowMs() - windowMs(topic);
         Predicate<KnownId> isWanted = id -> id.appendMs() > sinceMs && (id.dueMs() != null || id.offset() < intactFrom);
