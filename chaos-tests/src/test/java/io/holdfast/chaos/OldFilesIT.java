@@ -81,7 +81,8 @@ class OldFilesIT {
         cluster.kill(1, 2, 3);
         snapshots.forEach(FolderImage::restore);
         cluster.start(2);
-        CompletableFuture<Void> oldest = CompletableFuture.runAsync(() -> cluster.start(1), task -> new Thread(task).start());
+        CompletableFuture<Void> oldest =
+                CompletableFuture.runAsync(() -> cluster.start(1), task -> new Thread(task).start());
         await("node 1 to wait", PATIENCE, () -> ask(1).getState() == FilesState.FILES_STATE_OLD);
         cluster.start(3);
         oldest.join();
@@ -95,7 +96,8 @@ class OldFilesIT {
     private void write() {
         try (HoldfastClient client = cluster.connect();
                 Producer producer = client.newProducer()) {
-            producer.send(ProducerRecord.of(TOPIC, null, "order".getBytes(UTF_8))).join();
+            producer.send(ProducerRecord.of(TOPIC, null, "order".getBytes(UTF_8)))
+                    .join();
         }
         records++;
     }
@@ -108,10 +110,13 @@ class OldFilesIT {
         cluster.start(node);
         await("node " + node + " to answer", PATIENCE, () -> ask(node).hasTicks());
         long tick = ask(node).getTicks().getOwn().getTick();
-        await("a later tick", PATIENCE, () -> first.stream()
-                .filter(other -> other.getNodeId() != node)
-                .allMatch(other -> ask(other.getNodeId()).getTicks().getOthersList().stream()
-                        .anyMatch(known -> known.getNodeId() == node && known.getTick() > tick)));
+        await(
+                "a later tick",
+                PATIENCE,
+                () -> first.stream()
+                        .filter(other -> other.getNodeId() != node)
+                        .allMatch(other -> ask(other.getNodeId()).getTicks().getOthersList().stream()
+                                .anyMatch(known -> known.getNodeId() == node && known.getTick() > tick)));
         return snapshot;
     }
 

@@ -62,8 +62,7 @@ public final class ClusterInit {
                 }
                 if (answer.hasFormation()) {
                     Formation formation = answer.getFormation();
-                    return new Outcome(
-                            formation.getClusterId(), wasEmpty && isFounder(answer.getNode(), formation));
+                    return new Outcome(formation.getClusterId(), wasEmpty && isFounder(answer.getNode(), formation));
                 }
                 wasEmpty = true;
             } catch (StatusRuntimeException e) {

@@ -71,7 +71,8 @@ final class NodeMetadata {
                 threads.timer);
         MetadataRepair repair =
                 new MetadataRepair(replica, opening, follower, state.damaged(), base.data, threads.reconciler);
-        steps.started("metadata repair", repair).start(Objects.requireNonNullElse(base.config.formAfter(), CALL_PATIENCE));
+        steps.started("metadata repair", repair)
+                .start(Objects.requireNonNullElse(base.config.formAfter(), CALL_PATIENCE));
         client = new MetadataClient(replica, follower, state, base.channels, threads.timer);
     }
 

@@ -56,6 +56,7 @@ public final class ContainerEnvironment implements Environment {
     private final Map<Integer, String> initialNodesOf = new HashMap<>();
     /** The nodes that have ever had a container. */
     private final Set<Integer> created = ConcurrentHashMap.newKeySet();
+
     private final ContainerNetwork network;
     private final TreeMap<Integer, GenericContainer<?>> containers = new TreeMap<>();
 
@@ -144,7 +145,10 @@ public final class ContainerEnvironment implements Environment {
                 .withFileSystemBind(dataDirectory(node).toString(), "/data", BindMode.READ_WRITE)
                 .withCreateContainerCmdModifier(create -> create.withIpv4Address(network.host(node)))
                 .withLogConsumer(frame -> log(node, frame))
-                .withEnv("HOLDFAST_JAVA_OPTS", "-Xms128m -Xmx512m -XX:MaxDirectMemorySize=2g -D" + LocalNode.NEW_CLUSTER_PROPERTY + "=" + isFirstStart)
+                .withEnv(
+                        "HOLDFAST_JAVA_OPTS",
+                        "-Xms128m -Xmx512m -XX:MaxDirectMemorySize=2g -D" + LocalNode.NEW_CLUSTER_PROPERTY + "="
+                                + isFirstStart)
                 .withCommand("server", "--config", CONFIG);
         String engine = System.getenv(ENGINE_VARIABLE);
         if (engine != null) { // nodes that are processes inherit it

@@ -6,7 +6,8 @@ import java.util.Map;
 /** The settings that only earlier versions have, and what their users must know. */
 final class DeletedSettings {
     /** The sample file of version 0.4 has all of them, so one message must be enough to correct it. */
-    private static final String ALL = "This version has neither raft.journal nor the section legacy";
+    private static final String ALL =
+            "This version has neither raft.journal nor the section legacy, and takes cluster.form-after only from --set";
 
     private static final Map<String, String> BEHAVIOUR = Map.of(
             "raft.journal", "each partition keeps its Raft log in the journal",

@@ -74,7 +74,9 @@ final class NodeTicks {
         row.getOthersList().forEach(node -> highest.put(name(node), node));
         for (TicksRow other : others) {
             highest.merge(
-                    name(other.getOwn()), other.getOwn(), BinaryOperator.maxBy(Comparator.comparingLong(NodeTick::getTick)));
+                    name(other.getOwn()),
+                    other.getOwn(),
+                    BinaryOperator.maxBy(Comparator.comparingLong(NodeTick::getTick)));
         }
         highest.keySet().removeIf(identity::isRemoved);
         TicksRow.Builder next = row.toBuilder().clearOthers().addAllOthers(highest.values());

@@ -85,7 +85,8 @@ public final class OldFilesWatch implements Closeable {
         if (ticks.isBehind() && !awaitVerdict(answers)) {
             return false;
         }
-        // A node that has started earlier could not ask this one. It must leave Raft before this node can give it a majority.
+        // A node that has started earlier could not ask this one. It must leave Raft before this node can give it a
+        // majority.
         awaitOthers(answers);
         return true;
     }
@@ -96,8 +97,9 @@ public final class OldFilesWatch implements Closeable {
         OldFilesVerdict verdict;
         while ((verdict = OldFilesVerdict.of(state.nodeId(), others().keySet(), answers)) == OldFilesVerdict.WAIT) {
             if (warnings.tryAcquire()) {
-                LOG.warn("the files of this node are older than what it has told other nodes, so it does not vote. Start the"
-                        + " other nodes. If their majority is lost for good, see docs/operate/recovery.md");
+                LOG.warn(
+                        "the files of this node are older than what it has told other nodes, so it does not vote. Start the"
+                                + " other nodes. If their majority is lost for good, see docs/operate/recovery.md");
             }
             Thread.sleep(RETRY_MS);
             answers = askNow();
@@ -106,7 +108,8 @@ public final class OldFilesWatch implements Closeable {
         if (verdict == OldFilesVerdict.REJOIN) {
             return false;
         }
-        LOG.warn("at least half of the voting nodes have old files, as after a restore of all volumes: this node keeps its own");
+        LOG.warn(
+                "at least half of the voting nodes have old files, as after a restore of all volumes: this node keeps its own");
         ticks.accept();
         files = FilesState.FILES_STATE_KEPT;
         awaitSameVerdict(answers);
