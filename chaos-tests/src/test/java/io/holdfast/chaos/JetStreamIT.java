@@ -563,12 +563,15 @@ class JetStreamIT {
         user.fetch("silent", 1);
 
         for (String group : List.of("naked", "silent")) {
-            await("a delay of 9,600 hours", PATIENCE, () -> site.client()
-                    .queueGroups()
-                    .explain(io.holdfast.client.TopicPartition.of("patient", 0), 0, group)
-                    .explanation()
-                    .toString()
-                    .matches(".*again in 9(599|600)h.*"));
+            await(
+                    "a delay of 9,600 hours",
+                    PATIENCE,
+                    () -> site.client()
+                            .queueGroups()
+                            .explain(io.holdfast.client.TopicPartition.of("patient", 0), 0, group)
+                            .explanation()
+                            .toString()
+                            .matches(".*again in 9(599|600)h.*"));
         }
     }
 

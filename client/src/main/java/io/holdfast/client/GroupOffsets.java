@@ -39,7 +39,9 @@ final class GroupOffsets {
      */
     @Nullable
     HoldfastException commit(
-            Collection<GroupReading> readings, ToLongFunction<GroupReading> offset, Supplier<GroupResults.Check> check) {
+            Collection<GroupReading> readings,
+            ToLongFunction<GroupReading> offset,
+            Supplier<GroupResults.Check> check) {
         List<GroupReading> changed = readings.stream()
                 .filter(reading -> !reading.isCommitted(offset.applyAsLong(reading)))
                 .toList();

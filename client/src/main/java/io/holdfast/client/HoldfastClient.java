@@ -222,7 +222,8 @@ public final class HoldfastClient implements AutoCloseable {
     }
 
     private Producer producer(ProducerSettings settings, @Nullable TransactionSettings transactions) {
-        Producer producer = new Producer(settings, transactions, connections, routes, timer, callbacks, ledger, calls, check);
+        Producer producer =
+                new Producer(settings, transactions, connections, routes, timer, callbacks, ledger, calls, check);
         Duration patience = Timeouts.min(settings.deliveryTimeout(), CLOSE_PATIENCE);
         producers.add(producer::isClosed, left -> producer.closeQuietly(Timeouts.min(left, patience)));
         senders.add(producer, producer::flush);
@@ -261,7 +262,8 @@ public final class HoldfastClient implements AutoCloseable {
 
     /** Creates a member of a queue group. The caller settles the records. */
     public QueueConsumer newQueueConsumer(QueueSettings settings) {
-        QueueConsumer consumer = new QueueConsumer(settings, null, false, connections, routes, timer, callbacks, ledger);
+        QueueConsumer consumer =
+                new QueueConsumer(settings, null, false, connections, routes, timer, callbacks, ledger);
         consumers.add(consumer::isClosed, left -> consumer.close(Timeouts.min(left, QueueConsumer.CLOSE_PATIENCE)));
         return consumer;
     }
@@ -353,8 +355,10 @@ public final class HoldfastClient implements AutoCloseable {
             callbacks.execute(timer::shutdownNow); // callbacks that wait for later ones need the timer
             callbacks.close();
         });
-        // Unless another thread closes the client, only a call that the end of the connections has cancelled can be left.
-        Duration patience = callbacks.isUserCode() ? Timeouts.min(Timeouts.left(deadline), CLOSE_PATIENCE) : CLOSE_PATIENCE;
+        // Unless another thread closes the client, only a call that the end of the connections has cancelled can be
+        // left.
+        Duration patience =
+                callbacks.isUserCode() ? Timeouts.min(Timeouts.left(deadline), CLOSE_PATIENCE) : CLOSE_PATIENCE;
         Closing.despiteInterrupt(() -> ledger.flush(patience));
         ledger.failures().report(anySender -> true);
     }

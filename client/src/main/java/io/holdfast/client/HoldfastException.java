@@ -44,7 +44,9 @@ public final class HoldfastException extends RuntimeException {
     /** For a wait that an interrupt has ended while a write was under way. */
     static HoldfastException interruptedInDoubt() {
         return new HoldfastException(
-                ErrorReason.UNAVAILABLE, WriteOutcome.UNKNOWN, "check whether it took effect: the wait was interrupted");
+                ErrorReason.UNAVAILABLE,
+                WriteOutcome.UNKNOWN,
+                "check whether it took effect: the wait was interrupted");
     }
 
     /** The same failure of an operation with several calls, of which an earlier one has taken effect. */

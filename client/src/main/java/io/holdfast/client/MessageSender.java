@@ -71,7 +71,12 @@ final class MessageSender {
         if (closed) {
             throw OpenParts.closed();
         }
-        Pending message = new Pending(record, bytes, System.nanoTime(), new CompletableFuture<>(), new SendFuture<>(ledger, this, unpublished));
+        Pending message = new Pending(
+                record,
+                bytes,
+                System.nanoTime(),
+                new CompletableFuture<>(),
+                new SendFuture<>(ledger, this, unpublished));
         ledger.add(message.answered);
         waiting.add(message);
         heldBytes += bytes;

@@ -168,7 +168,8 @@ public final class Producer implements AutoCloseable {
      * @return if it fails, do not commit your database
      */
     public CompletableFuture<PreparedRecord> prepare(String group, ProducerRecord record) {
-        PreparedSend prepared = new PreparedSend(group, record.preparedBy(group), new SendFuture<>(ledger, this, unstored));
+        PreparedSend prepared =
+                new PreparedSend(group, record.preparedBy(group), new SendFuture<>(ledger, this, unstored));
         send(prepared.record(), prepared);
         return prepared.result();
     }

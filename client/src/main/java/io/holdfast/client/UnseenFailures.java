@@ -90,7 +90,8 @@ final class UnseenFailures {
             }
         }
         return Optional.ofNullable(found)
-                .map(group -> because(group, WriteOutcome.NOT_APPLIED, "the input is not acknowledged, because a send"));
+                .map(group ->
+                        because(group, WriteOutcome.NOT_APPLIED, "the input is not acknowledged, because a send"));
     }
 
     /**

@@ -18,7 +18,11 @@ class BatchResultsTest {
         for (int i = 0; i < 3; i++) {
             results.add((position, failure) -> positions.add(position));
         }
-        results.stored(BatchStored.newBuilder().setAlreadyStored(1).setFirstOffset(70).build()).run();
+        results.stored(BatchStored.newBuilder()
+                        .setAlreadyStored(1)
+                        .setFirstOffset(70)
+                        .build())
+                .run();
         assertThat(positions)
                 .containsExactly(
                         new RecordPosition("orders", 3, -1, 0, true, ""),

@@ -115,7 +115,8 @@ class QueueLeasesTest {
         CountDownLatch known = new CountDownLatch(1);
         routes.onChange(known::countDown);
         assertThat(known.await(120, TimeUnit.SECONDS)).isTrue();
-        queue = new QueueLeases(new UnaryCalls(connections, java.time.Duration.ofSeconds(15)), routes, new SendLedger(), "t", "g", "m");
+        queue = new QueueLeases(
+                new UnaryCalls(connections, java.time.Duration.ofSeconds(15)), routes, new SendLedger(), "t", "g", "m");
     }
 
     @AfterEach

@@ -377,8 +377,7 @@ class ResultsFirstTest {
                         .build());
             }
         };
-        return client.newGroupConsumer(GroupConsumerSettings.builder("g", "t")
-                .commitEvery(commitEvery)
-                .build());
+        return client.newGroupConsumer(
+                GroupConsumerSettings.builder("g", "t").commitEvery(commitEvery).build());
     }
 }

@@ -82,7 +82,9 @@ class TimeoutsTest {
         HoldfastException refusal;
 
         do {
-            refusal = catchThrowableOfType(HoldfastException.class, () -> producer.send(RECORD, Duration.ZERO).exceptionally(closed -> null));
+            refusal = catchThrowableOfType(
+                    HoldfastException.class,
+                    () -> producer.send(RECORD, Duration.ZERO).exceptionally(closed -> null));
             assertThat(refusal == null || refusal.outcome() == WriteOutcome.NOT_APPLIED)
                     .isTrue();
             Thread.sleep(10);

@@ -67,7 +67,7 @@ final class GrowingTopic implements AutoCloseable {
             byte[] value = new byte[random.nextInt(RECORD_BYTES_MAX)];
             random.nextBytes(value);
             sends.add(producer.send(ProducerRecord.of(NAME, partition.partition(), null, value))
-.handle((position, failure) -> failure == null));
+                    .handle((position, failure) -> failure == null));
         }
         return sends.stream().filter(CompletableFuture::join).count() == sends.size();
     }

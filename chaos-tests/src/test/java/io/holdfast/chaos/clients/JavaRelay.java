@@ -25,7 +25,8 @@ final class JavaRelay {
         String group = args[3];
         try (HoldfastClient client = HoldfastClient.connect(args[1]);
                 Producer producer = client.newProducer()) {
-            Consumer<ReceivedRecord> relay = record -> producer.send(ProducerRecord.of(group, new byte[KEY_BYTES], record.value()));
+            Consumer<ReceivedRecord> relay =
+                    record -> producer.send(ProducerRecord.of(group, new byte[KEY_BYTES], record.value()));
             if (args[0].equals("relay-jobs")) {
                 try (QueueWorker _ = client.newQueueWorker(QueueSettings.of(topic, group), 8, relay::accept)) {
                     Thread.currentThread().join();

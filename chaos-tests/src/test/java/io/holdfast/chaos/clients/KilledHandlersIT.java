@@ -13,11 +13,13 @@ import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.PeekSettings;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.ProducerSettings;
 import io.holdfast.client.QueuedPage;
 import io.holdfast.client.TopicConfig;
 import io.holdfast.testing.HoldfastExtension;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Kills the consumer and the worker of each client with SIGKILL, while their handlers send results without a flush. The inputs arrive
- * faster than the topic of the results takes them. Each acknowledged input must have its result.
+ * faster than the topic of the results takes them, and at last it takes none. Each acknowledged input must have its result.
  */
 @Tag("loss")
 class KilledHandlersIT {
@@ -45,6 +47,8 @@ class KilledHandlersIT {
     private static final int INPUTS_MAX = 1200;
     private static final int INPUTS_AT_ONCE = 40;
     private static final int PAUSE_MS = 50;
+    /** Five of these exceed the interval in which the clients commit. */
+    private static final int HELD_PAUSE_MS = 300;
 
     @RegisterExtension
     static final HoldfastExtension NODE = new HoldfastExtension();
@@ -135,18 +139,38 @@ class KilledHandlersIT {
                 Thread.sleep(PAUSE_MS);
             }
             awaitAcknowledged(run, relay, target);
-            for (int rounds = 1 + random.nextInt(10); rounds > 0; rounds--) {
+            holdResults(run);
+            for (int rounds = 5 + random.nextInt(5); rounds > 0; rounds--) {
                 count = feed(producer, run, count, INPUTS_AT_ONCE);
-                Thread.sleep(random.nextInt(2 * PAUSE_MS));
+                Thread.sleep(HELD_PAUSE_MS);
             }
         } finally {
             relay.destroyForcibly().waitFor();
         }
     }
 
+    /** Uses up the rate of the results for minutes. Otherwise those that are on their way at the kill would still arrive. */
+    private void holdResults(Run run) {
+        admin.topics().update(run.results, config -> config.publishBytesPerSecond(JavaRelay.KEY_BYTES));
+        ProducerSettings impatient = ProducerSettings.builder()
+                .deliveryTimeout(Duration.ofSeconds(1))
+                .build();
+        ProducerRecord large =
+                ProducerRecord.of(run.results, new byte[500 * JavaRelay.KEY_BYTES], "-1".getBytes(UTF_8));
+        try (Producer producer = admin.newProducer(impatient)) {
+            RunningCluster.await(
+                    "a refused result",
+                    PATIENCE,
+                    () -> producer.send(large)
+                            .handle((position, failure) -> failure != null)
+                            .join());
+        }
+    }
+
     private static long feed(Producer producer, Run run, long first, int count) {
         for (long value = first; value < first + count; value++) {
-            producer.send(ProducerRecord.of(run.inputs, null, Long.toString(value).getBytes(UTF_8)));
+            producer.send(
+                    ProducerRecord.of(run.inputs, null, Long.toString(value).getBytes(UTF_8)));
         }
         producer.flush();
         return first + count;
