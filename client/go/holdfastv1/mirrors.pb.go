@@ -1431,6 +1431,226 @@ func (x *CopyNumbersResponse) GetHeader() *ResponseHeader {
 	return nil
 }
 
+type ExportMessageIdsRequest struct {
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Partition *TopicPartition        `protobuf:"bytes,1,opt,name=partition,proto3" json:"partition,omitempty"`
+	// 0, or next_page of the previous response.
+	Page          uint64 `protobuf:"varint,2,opt,name=page,proto3" json:"page,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ExportMessageIdsRequest) Reset() {
+	*x = ExportMessageIdsRequest{}
+	mi := &file_holdfast_v1_mirrors_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ExportMessageIdsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ExportMessageIdsRequest) ProtoMessage() {}
+
+func (x *ExportMessageIdsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_holdfast_v1_mirrors_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ExportMessageIdsRequest.ProtoReflect.Descriptor instead.
+func (*ExportMessageIdsRequest) Descriptor() ([]byte, []int) {
+	return file_holdfast_v1_mirrors_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *ExportMessageIdsRequest) GetPartition() *TopicPartition {
+	if x != nil {
+		return x.Partition
+	}
+	return nil
+}
+
+func (x *ExportMessageIdsRequest) GetPage() uint64 {
+	if x != nil {
+		return x.Page
+	}
+	return 0
+}
+
+type ExportMessageIdsResponse struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Header *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
+	// Opaque. It can be empty although a page follows.
+	Ids []byte `protobuf:"bytes,2,opt,name=ids,proto3" json:"ids,omitempty"`
+	// 0 after the last page.
+	NextPage      uint64 `protobuf:"varint,3,opt,name=next_page,json=nextPage,proto3" json:"next_page,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ExportMessageIdsResponse) Reset() {
+	*x = ExportMessageIdsResponse{}
+	mi := &file_holdfast_v1_mirrors_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ExportMessageIdsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ExportMessageIdsResponse) ProtoMessage() {}
+
+func (x *ExportMessageIdsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_holdfast_v1_mirrors_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ExportMessageIdsResponse.ProtoReflect.Descriptor instead.
+func (*ExportMessageIdsResponse) Descriptor() ([]byte, []int) {
+	return file_holdfast_v1_mirrors_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *ExportMessageIdsResponse) GetHeader() *ResponseHeader {
+	if x != nil {
+		return x.Header
+	}
+	return nil
+}
+
+func (x *ExportMessageIdsResponse) GetIds() []byte {
+	if x != nil {
+		return x.Ids
+	}
+	return nil
+}
+
+func (x *ExportMessageIdsResponse) GetNextPage() uint64 {
+	if x != nil {
+		return x.NextPage
+	}
+	return 0
+}
+
+type CopyMessageIdsRequest struct {
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Epoch     uint64                 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	Partition *TopicPartition        `protobuf:"bytes,2,opt,name=partition,proto3" json:"partition,omitempty"`
+	// As in ExportMessageIdsResponse.
+	Ids           []byte `protobuf:"bytes,3,opt,name=ids,proto3" json:"ids,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CopyMessageIdsRequest) Reset() {
+	*x = CopyMessageIdsRequest{}
+	mi := &file_holdfast_v1_mirrors_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CopyMessageIdsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CopyMessageIdsRequest) ProtoMessage() {}
+
+func (x *CopyMessageIdsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_holdfast_v1_mirrors_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CopyMessageIdsRequest.ProtoReflect.Descriptor instead.
+func (*CopyMessageIdsRequest) Descriptor() ([]byte, []int) {
+	return file_holdfast_v1_mirrors_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *CopyMessageIdsRequest) GetEpoch() uint64 {
+	if x != nil {
+		return x.Epoch
+	}
+	return 0
+}
+
+func (x *CopyMessageIdsRequest) GetPartition() *TopicPartition {
+	if x != nil {
+		return x.Partition
+	}
+	return nil
+}
+
+func (x *CopyMessageIdsRequest) GetIds() []byte {
+	if x != nil {
+		return x.Ids
+	}
+	return nil
+}
+
+type CopyMessageIdsResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Header        *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CopyMessageIdsResponse) Reset() {
+	*x = CopyMessageIdsResponse{}
+	mi := &file_holdfast_v1_mirrors_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CopyMessageIdsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CopyMessageIdsResponse) ProtoMessage() {}
+
+func (x *CopyMessageIdsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_holdfast_v1_mirrors_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CopyMessageIdsResponse.ProtoReflect.Descriptor instead.
+func (*CopyMessageIdsResponse) Descriptor() ([]byte, []int) {
+	return file_holdfast_v1_mirrors_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *CopyMessageIdsResponse) GetHeader() *ResponseHeader {
+	if x != nil {
+		return x.Header
+	}
+	return nil
+}
+
 type DiscardDivergedRequest struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
 	Epoch      uint64                 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"`
@@ -1444,7 +1664,7 @@ type DiscardDivergedRequest struct {
 
 func (x *DiscardDivergedRequest) Reset() {
 	*x = DiscardDivergedRequest{}
-	mi := &file_holdfast_v1_mirrors_proto_msgTypes[21]
+	mi := &file_holdfast_v1_mirrors_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1456,7 +1676,7 @@ func (x *DiscardDivergedRequest) String() string {
 func (*DiscardDivergedRequest) ProtoMessage() {}
 
 func (x *DiscardDivergedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_mirrors_proto_msgTypes[21]
+	mi := &file_holdfast_v1_mirrors_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1469,7 +1689,7 @@ func (x *DiscardDivergedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DiscardDivergedRequest.ProtoReflect.Descriptor instead.
 func (*DiscardDivergedRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_mirrors_proto_rawDescGZIP(), []int{21}
+	return file_holdfast_v1_mirrors_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *DiscardDivergedRequest) GetEpoch() uint64 {
@@ -1509,7 +1729,7 @@ type DiscardDivergedResponse struct {
 
 func (x *DiscardDivergedResponse) Reset() {
 	*x = DiscardDivergedResponse{}
-	mi := &file_holdfast_v1_mirrors_proto_msgTypes[22]
+	mi := &file_holdfast_v1_mirrors_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1521,7 +1741,7 @@ func (x *DiscardDivergedResponse) String() string {
 func (*DiscardDivergedResponse) ProtoMessage() {}
 
 func (x *DiscardDivergedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_mirrors_proto_msgTypes[22]
+	mi := &file_holdfast_v1_mirrors_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1534,7 +1754,7 @@ func (x *DiscardDivergedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DiscardDivergedResponse.ProtoReflect.Descriptor instead.
 func (*DiscardDivergedResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_mirrors_proto_rawDescGZIP(), []int{22}
+	return file_holdfast_v1_mirrors_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *DiscardDivergedResponse) GetHeader() *ResponseHeader {
@@ -1554,7 +1774,7 @@ type ReportMirrorsRequest struct {
 
 func (x *ReportMirrorsRequest) Reset() {
 	*x = ReportMirrorsRequest{}
-	mi := &file_holdfast_v1_mirrors_proto_msgTypes[23]
+	mi := &file_holdfast_v1_mirrors_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1566,7 +1786,7 @@ func (x *ReportMirrorsRequest) String() string {
 func (*ReportMirrorsRequest) ProtoMessage() {}
 
 func (x *ReportMirrorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_mirrors_proto_msgTypes[23]
+	mi := &file_holdfast_v1_mirrors_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1579,7 +1799,7 @@ func (x *ReportMirrorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportMirrorsRequest.ProtoReflect.Descriptor instead.
 func (*ReportMirrorsRequest) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_mirrors_proto_rawDescGZIP(), []int{23}
+	return file_holdfast_v1_mirrors_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ReportMirrorsRequest) GetTopics() map[uint64]*MirrorProgress {
@@ -1598,7 +1818,7 @@ type ReportMirrorsResponse struct {
 
 func (x *ReportMirrorsResponse) Reset() {
 	*x = ReportMirrorsResponse{}
-	mi := &file_holdfast_v1_mirrors_proto_msgTypes[24]
+	mi := &file_holdfast_v1_mirrors_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1610,7 +1830,7 @@ func (x *ReportMirrorsResponse) String() string {
 func (*ReportMirrorsResponse) ProtoMessage() {}
 
 func (x *ReportMirrorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_holdfast_v1_mirrors_proto_msgTypes[24]
+	mi := &file_holdfast_v1_mirrors_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1623,7 +1843,7 @@ func (x *ReportMirrorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportMirrorsResponse.ProtoReflect.Descriptor instead.
 func (*ReportMirrorsResponse) Descriptor() ([]byte, []int) {
-	return file_holdfast_v1_mirrors_proto_rawDescGZIP(), []int{24}
+	return file_holdfast_v1_mirrors_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ReportMirrorsResponse) GetHeader() *ResponseHeader {
@@ -1754,6 +1974,19 @@ const file_holdfast_v1_mirrors_proto_rawDesc = "" +
 	"\tpartition\x18\x02 \x01(\v2\x1b.holdfast.v1.TopicPartitionR\tpartition\x12\x18\n" +
 	"\anumbers\x18\x03 \x01(\fR\anumbers\"J\n" +
 	"\x13CopyNumbersResponse\x123\n" +
+	"\x06header\x18\x01 \x01(\v2\x1b.holdfast.v1.ResponseHeaderR\x06header\"h\n" +
+	"\x17ExportMessageIdsRequest\x129\n" +
+	"\tpartition\x18\x01 \x01(\v2\x1b.holdfast.v1.TopicPartitionR\tpartition\x12\x12\n" +
+	"\x04page\x18\x02 \x01(\x04R\x04page\"~\n" +
+	"\x18ExportMessageIdsResponse\x123\n" +
+	"\x06header\x18\x01 \x01(\v2\x1b.holdfast.v1.ResponseHeaderR\x06header\x12\x10\n" +
+	"\x03ids\x18\x02 \x01(\fR\x03ids\x12\x1b\n" +
+	"\tnext_page\x18\x03 \x01(\x04R\bnextPage\"z\n" +
+	"\x15CopyMessageIdsRequest\x12\x14\n" +
+	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x129\n" +
+	"\tpartition\x18\x02 \x01(\v2\x1b.holdfast.v1.TopicPartitionR\tpartition\x12\x10\n" +
+	"\x03ids\x18\x03 \x01(\fR\x03ids\"M\n" +
+	"\x16CopyMessageIdsResponse\x123\n" +
 	"\x06header\x18\x01 \x01(\v2\x1b.holdfast.v1.ResponseHeaderR\x06header\"\xad\x01\n" +
 	"\x16DiscardDivergedRequest\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x129\n" +
@@ -1769,8 +2002,7 @@ const file_holdfast_v1_mirrors_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\x04R\x03key\x121\n" +
 	"\x05value\x18\x02 \x01(\v2\x1b.holdfast.v1.MirrorProgressR\x05value:\x028\x01\"L\n" +
 	"\x15ReportMirrorsResponse\x123\n" +
-	"\x06header\x18\x01 \x01(\v2\x1b.holdfast.v1.ResponseHeaderR\x06header2\xff\n" +
-	"\n" +
+	"\x06header\x18\x01 \x01(\v2\x1b.holdfast.v1.ResponseHeaderR\x06header2\x8d\r\n" +
 	"\rMirrorService\x12\x7f\n" +
 	"\x0eDescribeMirror\x12\".holdfast.v1.DescribeMirrorRequest\x1a#.holdfast.v1.DescribeMirrorResponse\"$\x82\xd3\xe4\x93\x02\x1b\x12\x19/v1/topics/{topic}/mirror\x90\x02\x01\x12v\n" +
 	"\rExportOffsets\x12!.holdfast.v1.ExportOffsetsRequest\x1a\".holdfast.v1.ExportOffsetsResponse\"\x1e\x82\xd3\xe4\x93\x02\x15\x12\x13/v1/mirrors/offsets\x90\x02\x01\x12\x80\x01\n" +
@@ -1780,7 +2012,9 @@ const file_holdfast_v1_mirrors_proto_rawDesc = "" +
 	"\x11CopyQueuePosition\x12%.holdfast.v1.CopyQueuePositionRequest\x1a&.holdfast.v1.CopyQueuePositionResponse\"(\x82\xd3\xe4\x93\x02\":\x01*\"\x1d/v1/mirrors:copyQueuePosition\x12t\n" +
 	"\vCopyOffsets\x12\x1f.holdfast.v1.CopyOffsetsRequest\x1a .holdfast.v1.CopyOffsetsResponse\"\"\x82\xd3\xe4\x93\x02\x1c:\x01*\"\x17/v1/mirrors:copyOffsets\x12|\n" +
 	"\rCopyScheduled\x12!.holdfast.v1.CopyScheduledRequest\x1a\".holdfast.v1.CopyScheduledResponse\"$\x82\xd3\xe4\x93\x02\x1e:\x01*\"\x19/v1/mirrors:copyScheduled\x12t\n" +
-	"\vCopyNumbers\x12\x1f.holdfast.v1.CopyNumbersRequest\x1a .holdfast.v1.CopyNumbersResponse\"\"\x82\xd3\xe4\x93\x02\x1c:\x01*\"\x17/v1/mirrors:copyNumbers\x12\x84\x01\n" +
+	"\vCopyNumbers\x12\x1f.holdfast.v1.CopyNumbersRequest\x1a .holdfast.v1.CopyNumbersResponse\"\"\x82\xd3\xe4\x93\x02\x1c:\x01*\"\x17/v1/mirrors:copyNumbers\x12\x88\x01\n" +
+	"\x10ExportMessageIds\x12$.holdfast.v1.ExportMessageIdsRequest\x1a%.holdfast.v1.ExportMessageIdsResponse\"'\x82\xd3\xe4\x93\x02!:\x01*\"\x1c/v1/mirrors:exportMessageIds\x12\x80\x01\n" +
+	"\x0eCopyMessageIds\x12\".holdfast.v1.CopyMessageIdsRequest\x1a#.holdfast.v1.CopyMessageIdsResponse\"%\x82\xd3\xe4\x93\x02\x1f:\x01*\"\x1a/v1/mirrors:copyMessageIds\x12\x84\x01\n" +
 	"\x0fDiscardDiverged\x12#.holdfast.v1.DiscardDivergedRequest\x1a$.holdfast.v1.DiscardDivergedResponse\"&\x82\xd3\xe4\x93\x02 :\x01*\"\x1b/v1/mirrors:discardDiverged\x12u\n" +
 	"\rReportMirrors\x12!.holdfast.v1.ReportMirrorsRequest\x1a\".holdfast.v1.ReportMirrorsResponse\"\x1d\x82\xd3\xe4\x93\x02\x17:\x01*\"\x12/v1/mirrors:reportB6\n" +
 	"\x0eio.holdfast.v1P\x01Z\"holdfast.invalid/client/holdfastv1b\x06proto3"
@@ -1797,7 +2031,7 @@ func file_holdfast_v1_mirrors_proto_rawDescGZIP() []byte {
 	return file_holdfast_v1_mirrors_proto_rawDescData
 }
 
-var file_holdfast_v1_mirrors_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
+var file_holdfast_v1_mirrors_proto_msgTypes = make([]protoimpl.MessageInfo, 31)
 var file_holdfast_v1_mirrors_proto_goTypes = []any{
 	(*TopicDefinition)(nil),           // 0: holdfast.v1.TopicDefinition
 	(*DescribeMirrorRequest)(nil),     // 1: holdfast.v1.DescribeMirrorRequest
@@ -1820,92 +2054,104 @@ var file_holdfast_v1_mirrors_proto_goTypes = []any{
 	(*CopyScheduledResponse)(nil),     // 18: holdfast.v1.CopyScheduledResponse
 	(*CopyNumbersRequest)(nil),        // 19: holdfast.v1.CopyNumbersRequest
 	(*CopyNumbersResponse)(nil),       // 20: holdfast.v1.CopyNumbersResponse
-	(*DiscardDivergedRequest)(nil),    // 21: holdfast.v1.DiscardDivergedRequest
-	(*DiscardDivergedResponse)(nil),   // 22: holdfast.v1.DiscardDivergedResponse
-	(*ReportMirrorsRequest)(nil),      // 23: holdfast.v1.ReportMirrorsRequest
-	(*ReportMirrorsResponse)(nil),     // 24: holdfast.v1.ReportMirrorsResponse
-	nil,                               // 25: holdfast.v1.DescribeMirrorResponse.FormerSubjectsEntry
-	nil,                               // 26: holdfast.v1.ReportMirrorsRequest.TopicsEntry
-	(*TopicConfig)(nil),               // 27: holdfast.v1.TopicConfig
-	(*PartitionKeys)(nil),             // 28: holdfast.v1.PartitionKeys
-	(*TopicEntry)(nil),                // 29: holdfast.v1.TopicEntry
-	(*ResponseHeader)(nil),            // 30: holdfast.v1.ResponseHeader
-	(*Topic)(nil),                     // 31: holdfast.v1.Topic
-	(*QueueGroupCut)(nil),             // 32: holdfast.v1.QueueGroupCut
-	(*durationpb.Duration)(nil),       // 33: google.protobuf.Duration
-	(*ItemError)(nil),                 // 34: holdfast.v1.ItemError
-	(*ConsumerGroupCut)(nil),          // 35: holdfast.v1.ConsumerGroupCut
-	(MirrorRole)(0),                   // 36: holdfast.v1.MirrorRole
-	(*RestoreBatchesRequest)(nil),     // 37: holdfast.v1.RestoreBatchesRequest
-	(*TopicPartition)(nil),            // 38: holdfast.v1.TopicPartition
-	(*QueuePositionCut)(nil),          // 39: holdfast.v1.QueuePositionCut
-	(*ConsumerGroupConfig)(nil),       // 40: holdfast.v1.ConsumerGroupConfig
-	(*CommittedOffsetCut)(nil),        // 41: holdfast.v1.CommittedOffsetCut
-	(*MirrorProgress)(nil),            // 42: holdfast.v1.MirrorProgress
+	(*ExportMessageIdsRequest)(nil),   // 21: holdfast.v1.ExportMessageIdsRequest
+	(*ExportMessageIdsResponse)(nil),  // 22: holdfast.v1.ExportMessageIdsResponse
+	(*CopyMessageIdsRequest)(nil),     // 23: holdfast.v1.CopyMessageIdsRequest
+	(*CopyMessageIdsResponse)(nil),    // 24: holdfast.v1.CopyMessageIdsResponse
+	(*DiscardDivergedRequest)(nil),    // 25: holdfast.v1.DiscardDivergedRequest
+	(*DiscardDivergedResponse)(nil),   // 26: holdfast.v1.DiscardDivergedResponse
+	(*ReportMirrorsRequest)(nil),      // 27: holdfast.v1.ReportMirrorsRequest
+	(*ReportMirrorsResponse)(nil),     // 28: holdfast.v1.ReportMirrorsResponse
+	nil,                               // 29: holdfast.v1.DescribeMirrorResponse.FormerSubjectsEntry
+	nil,                               // 30: holdfast.v1.ReportMirrorsRequest.TopicsEntry
+	(*TopicConfig)(nil),               // 31: holdfast.v1.TopicConfig
+	(*PartitionKeys)(nil),             // 32: holdfast.v1.PartitionKeys
+	(*TopicEntry)(nil),                // 33: holdfast.v1.TopicEntry
+	(*ResponseHeader)(nil),            // 34: holdfast.v1.ResponseHeader
+	(*Topic)(nil),                     // 35: holdfast.v1.Topic
+	(*QueueGroupCut)(nil),             // 36: holdfast.v1.QueueGroupCut
+	(*durationpb.Duration)(nil),       // 37: google.protobuf.Duration
+	(*ItemError)(nil),                 // 38: holdfast.v1.ItemError
+	(*ConsumerGroupCut)(nil),          // 39: holdfast.v1.ConsumerGroupCut
+	(MirrorRole)(0),                   // 40: holdfast.v1.MirrorRole
+	(*RestoreBatchesRequest)(nil),     // 41: holdfast.v1.RestoreBatchesRequest
+	(*TopicPartition)(nil),            // 42: holdfast.v1.TopicPartition
+	(*QueuePositionCut)(nil),          // 43: holdfast.v1.QueuePositionCut
+	(*ConsumerGroupConfig)(nil),       // 44: holdfast.v1.ConsumerGroupConfig
+	(*CommittedOffsetCut)(nil),        // 45: holdfast.v1.CommittedOffsetCut
+	(*MirrorProgress)(nil),            // 46: holdfast.v1.MirrorProgress
 }
 var file_holdfast_v1_mirrors_proto_depIdxs = []int32{
-	27, // 0: holdfast.v1.TopicDefinition.config:type_name -> holdfast.v1.TopicConfig
-	28, // 1: holdfast.v1.TopicDefinition.keys:type_name -> holdfast.v1.PartitionKeys
-	29, // 2: holdfast.v1.TopicDefinition.entry:type_name -> holdfast.v1.TopicEntry
-	30, // 3: holdfast.v1.DescribeMirrorResponse.header:type_name -> holdfast.v1.ResponseHeader
-	31, // 4: holdfast.v1.DescribeMirrorResponse.topic:type_name -> holdfast.v1.Topic
+	31, // 0: holdfast.v1.TopicDefinition.config:type_name -> holdfast.v1.TopicConfig
+	32, // 1: holdfast.v1.TopicDefinition.keys:type_name -> holdfast.v1.PartitionKeys
+	33, // 2: holdfast.v1.TopicDefinition.entry:type_name -> holdfast.v1.TopicEntry
+	34, // 3: holdfast.v1.DescribeMirrorResponse.header:type_name -> holdfast.v1.ResponseHeader
+	35, // 4: holdfast.v1.DescribeMirrorResponse.topic:type_name -> holdfast.v1.Topic
 	0,  // 5: holdfast.v1.DescribeMirrorResponse.definition:type_name -> holdfast.v1.TopicDefinition
 	3,  // 6: holdfast.v1.DescribeMirrorResponse.partitions:type_name -> holdfast.v1.MirrorPartition
-	32, // 7: holdfast.v1.DescribeMirrorResponse.queue_groups:type_name -> holdfast.v1.QueueGroupCut
-	33, // 8: holdfast.v1.DescribeMirrorResponse.keep_tombstones:type_name -> google.protobuf.Duration
-	25, // 9: holdfast.v1.DescribeMirrorResponse.former_subjects:type_name -> holdfast.v1.DescribeMirrorResponse.FormerSubjectsEntry
-	34, // 10: holdfast.v1.MirrorPartition.error:type_name -> holdfast.v1.ItemError
-	30, // 11: holdfast.v1.ExportOffsetsResponse.header:type_name -> holdfast.v1.ResponseHeader
-	35, // 12: holdfast.v1.ExportOffsetsResponse.groups:type_name -> holdfast.v1.ConsumerGroupCut
+	36, // 7: holdfast.v1.DescribeMirrorResponse.queue_groups:type_name -> holdfast.v1.QueueGroupCut
+	37, // 8: holdfast.v1.DescribeMirrorResponse.keep_tombstones:type_name -> google.protobuf.Duration
+	29, // 9: holdfast.v1.DescribeMirrorResponse.former_subjects:type_name -> holdfast.v1.DescribeMirrorResponse.FormerSubjectsEntry
+	38, // 10: holdfast.v1.MirrorPartition.error:type_name -> holdfast.v1.ItemError
+	34, // 11: holdfast.v1.ExportOffsetsResponse.header:type_name -> holdfast.v1.ResponseHeader
+	39, // 12: holdfast.v1.ExportOffsetsResponse.groups:type_name -> holdfast.v1.ConsumerGroupCut
 	0,  // 13: holdfast.v1.FollowSourceRequest.definition:type_name -> holdfast.v1.TopicDefinition
-	30, // 14: holdfast.v1.FollowSourceResponse.header:type_name -> holdfast.v1.ResponseHeader
-	36, // 15: holdfast.v1.SetMirrorRoleRequest.role:type_name -> holdfast.v1.MirrorRole
-	30, // 16: holdfast.v1.SetMirrorRoleResponse.header:type_name -> holdfast.v1.ResponseHeader
-	37, // 17: holdfast.v1.CopyBatchesRequest.batches:type_name -> holdfast.v1.RestoreBatchesRequest
-	30, // 18: holdfast.v1.CopyBatchesResponse.header:type_name -> holdfast.v1.ResponseHeader
-	38, // 19: holdfast.v1.CopyQueuePositionRequest.partition:type_name -> holdfast.v1.TopicPartition
-	39, // 20: holdfast.v1.CopyQueuePositionRequest.position:type_name -> holdfast.v1.QueuePositionCut
-	30, // 21: holdfast.v1.CopyQueuePositionResponse.header:type_name -> holdfast.v1.ResponseHeader
-	40, // 22: holdfast.v1.CopyOffsetsRequest.config:type_name -> holdfast.v1.ConsumerGroupConfig
-	41, // 23: holdfast.v1.CopyOffsetsRequest.offsets:type_name -> holdfast.v1.CommittedOffsetCut
-	30, // 24: holdfast.v1.CopyOffsetsResponse.header:type_name -> holdfast.v1.ResponseHeader
-	38, // 25: holdfast.v1.CopyScheduledRequest.partition:type_name -> holdfast.v1.TopicPartition
+	34, // 14: holdfast.v1.FollowSourceResponse.header:type_name -> holdfast.v1.ResponseHeader
+	40, // 15: holdfast.v1.SetMirrorRoleRequest.role:type_name -> holdfast.v1.MirrorRole
+	34, // 16: holdfast.v1.SetMirrorRoleResponse.header:type_name -> holdfast.v1.ResponseHeader
+	41, // 17: holdfast.v1.CopyBatchesRequest.batches:type_name -> holdfast.v1.RestoreBatchesRequest
+	34, // 18: holdfast.v1.CopyBatchesResponse.header:type_name -> holdfast.v1.ResponseHeader
+	42, // 19: holdfast.v1.CopyQueuePositionRequest.partition:type_name -> holdfast.v1.TopicPartition
+	43, // 20: holdfast.v1.CopyQueuePositionRequest.position:type_name -> holdfast.v1.QueuePositionCut
+	34, // 21: holdfast.v1.CopyQueuePositionResponse.header:type_name -> holdfast.v1.ResponseHeader
+	44, // 22: holdfast.v1.CopyOffsetsRequest.config:type_name -> holdfast.v1.ConsumerGroupConfig
+	45, // 23: holdfast.v1.CopyOffsetsRequest.offsets:type_name -> holdfast.v1.CommittedOffsetCut
+	34, // 24: holdfast.v1.CopyOffsetsResponse.header:type_name -> holdfast.v1.ResponseHeader
+	42, // 25: holdfast.v1.CopyScheduledRequest.partition:type_name -> holdfast.v1.TopicPartition
 	17, // 26: holdfast.v1.CopyScheduledRequest.records:type_name -> holdfast.v1.CopiedScheduledRecord
-	30, // 27: holdfast.v1.CopyScheduledResponse.header:type_name -> holdfast.v1.ResponseHeader
-	38, // 28: holdfast.v1.CopyNumbersRequest.partition:type_name -> holdfast.v1.TopicPartition
-	30, // 29: holdfast.v1.CopyNumbersResponse.header:type_name -> holdfast.v1.ResponseHeader
-	38, // 30: holdfast.v1.DiscardDivergedRequest.partition:type_name -> holdfast.v1.TopicPartition
-	30, // 31: holdfast.v1.DiscardDivergedResponse.header:type_name -> holdfast.v1.ResponseHeader
-	26, // 32: holdfast.v1.ReportMirrorsRequest.topics:type_name -> holdfast.v1.ReportMirrorsRequest.TopicsEntry
-	30, // 33: holdfast.v1.ReportMirrorsResponse.header:type_name -> holdfast.v1.ResponseHeader
-	42, // 34: holdfast.v1.ReportMirrorsRequest.TopicsEntry.value:type_name -> holdfast.v1.MirrorProgress
-	1,  // 35: holdfast.v1.MirrorService.DescribeMirror:input_type -> holdfast.v1.DescribeMirrorRequest
-	4,  // 36: holdfast.v1.MirrorService.ExportOffsets:input_type -> holdfast.v1.ExportOffsetsRequest
-	6,  // 37: holdfast.v1.MirrorService.FollowSource:input_type -> holdfast.v1.FollowSourceRequest
-	8,  // 38: holdfast.v1.MirrorService.SetMirrorRole:input_type -> holdfast.v1.SetMirrorRoleRequest
-	10, // 39: holdfast.v1.MirrorService.CopyBatches:input_type -> holdfast.v1.CopyBatchesRequest
-	12, // 40: holdfast.v1.MirrorService.CopyQueuePosition:input_type -> holdfast.v1.CopyQueuePositionRequest
-	14, // 41: holdfast.v1.MirrorService.CopyOffsets:input_type -> holdfast.v1.CopyOffsetsRequest
-	16, // 42: holdfast.v1.MirrorService.CopyScheduled:input_type -> holdfast.v1.CopyScheduledRequest
-	19, // 43: holdfast.v1.MirrorService.CopyNumbers:input_type -> holdfast.v1.CopyNumbersRequest
-	21, // 44: holdfast.v1.MirrorService.DiscardDiverged:input_type -> holdfast.v1.DiscardDivergedRequest
-	23, // 45: holdfast.v1.MirrorService.ReportMirrors:input_type -> holdfast.v1.ReportMirrorsRequest
-	2,  // 46: holdfast.v1.MirrorService.DescribeMirror:output_type -> holdfast.v1.DescribeMirrorResponse
-	5,  // 47: holdfast.v1.MirrorService.ExportOffsets:output_type -> holdfast.v1.ExportOffsetsResponse
-	7,  // 48: holdfast.v1.MirrorService.FollowSource:output_type -> holdfast.v1.FollowSourceResponse
-	9,  // 49: holdfast.v1.MirrorService.SetMirrorRole:output_type -> holdfast.v1.SetMirrorRoleResponse
-	11, // 50: holdfast.v1.MirrorService.CopyBatches:output_type -> holdfast.v1.CopyBatchesResponse
-	13, // 51: holdfast.v1.MirrorService.CopyQueuePosition:output_type -> holdfast.v1.CopyQueuePositionResponse
-	15, // 52: holdfast.v1.MirrorService.CopyOffsets:output_type -> holdfast.v1.CopyOffsetsResponse
-	18, // 53: holdfast.v1.MirrorService.CopyScheduled:output_type -> holdfast.v1.CopyScheduledResponse
-	20, // 54: holdfast.v1.MirrorService.CopyNumbers:output_type -> holdfast.v1.CopyNumbersResponse
-	22, // 55: holdfast.v1.MirrorService.DiscardDiverged:output_type -> holdfast.v1.DiscardDivergedResponse
-	24, // 56: holdfast.v1.MirrorService.ReportMirrors:output_type -> holdfast.v1.ReportMirrorsResponse
-	46, // [46:57] is the sub-list for method output_type
-	35, // [35:46] is the sub-list for method input_type
-	35, // [35:35] is the sub-list for extension type_name
-	35, // [35:35] is the sub-list for extension extendee
-	0,  // [0:35] is the sub-list for field type_name
+	34, // 27: holdfast.v1.CopyScheduledResponse.header:type_name -> holdfast.v1.ResponseHeader
+	42, // 28: holdfast.v1.CopyNumbersRequest.partition:type_name -> holdfast.v1.TopicPartition
+	34, // 29: holdfast.v1.CopyNumbersResponse.header:type_name -> holdfast.v1.ResponseHeader
+	42, // 30: holdfast.v1.ExportMessageIdsRequest.partition:type_name -> holdfast.v1.TopicPartition
+	34, // 31: holdfast.v1.ExportMessageIdsResponse.header:type_name -> holdfast.v1.ResponseHeader
+	42, // 32: holdfast.v1.CopyMessageIdsRequest.partition:type_name -> holdfast.v1.TopicPartition
+	34, // 33: holdfast.v1.CopyMessageIdsResponse.header:type_name -> holdfast.v1.ResponseHeader
+	42, // 34: holdfast.v1.DiscardDivergedRequest.partition:type_name -> holdfast.v1.TopicPartition
+	34, // 35: holdfast.v1.DiscardDivergedResponse.header:type_name -> holdfast.v1.ResponseHeader
+	30, // 36: holdfast.v1.ReportMirrorsRequest.topics:type_name -> holdfast.v1.ReportMirrorsRequest.TopicsEntry
+	34, // 37: holdfast.v1.ReportMirrorsResponse.header:type_name -> holdfast.v1.ResponseHeader
+	46, // 38: holdfast.v1.ReportMirrorsRequest.TopicsEntry.value:type_name -> holdfast.v1.MirrorProgress
+	1,  // 39: holdfast.v1.MirrorService.DescribeMirror:input_type -> holdfast.v1.DescribeMirrorRequest
+	4,  // 40: holdfast.v1.MirrorService.ExportOffsets:input_type -> holdfast.v1.ExportOffsetsRequest
+	6,  // 41: holdfast.v1.MirrorService.FollowSource:input_type -> holdfast.v1.FollowSourceRequest
+	8,  // 42: holdfast.v1.MirrorService.SetMirrorRole:input_type -> holdfast.v1.SetMirrorRoleRequest
+	10, // 43: holdfast.v1.MirrorService.CopyBatches:input_type -> holdfast.v1.CopyBatchesRequest
+	12, // 44: holdfast.v1.MirrorService.CopyQueuePosition:input_type -> holdfast.v1.CopyQueuePositionRequest
+	14, // 45: holdfast.v1.MirrorService.CopyOffsets:input_type -> holdfast.v1.CopyOffsetsRequest
+	16, // 46: holdfast.v1.MirrorService.CopyScheduled:input_type -> holdfast.v1.CopyScheduledRequest
+	19, // 47: holdfast.v1.MirrorService.CopyNumbers:input_type -> holdfast.v1.CopyNumbersRequest
+	21, // 48: holdfast.v1.MirrorService.ExportMessageIds:input_type -> holdfast.v1.ExportMessageIdsRequest
+	23, // 49: holdfast.v1.MirrorService.CopyMessageIds:input_type -> holdfast.v1.CopyMessageIdsRequest
+	25, // 50: holdfast.v1.MirrorService.DiscardDiverged:input_type -> holdfast.v1.DiscardDivergedRequest
+	27, // 51: holdfast.v1.MirrorService.ReportMirrors:input_type -> holdfast.v1.ReportMirrorsRequest
+	2,  // 52: holdfast.v1.MirrorService.DescribeMirror:output_type -> holdfast.v1.DescribeMirrorResponse
+	5,  // 53: holdfast.v1.MirrorService.ExportOffsets:output_type -> holdfast.v1.ExportOffsetsResponse
+	7,  // 54: holdfast.v1.MirrorService.FollowSource:output_type -> holdfast.v1.FollowSourceResponse
+	9,  // 55: holdfast.v1.MirrorService.SetMirrorRole:output_type -> holdfast.v1.SetMirrorRoleResponse
+	11, // 56: holdfast.v1.MirrorService.CopyBatches:output_type -> holdfast.v1.CopyBatchesResponse
+	13, // 57: holdfast.v1.MirrorService.CopyQueuePosition:output_type -> holdfast.v1.CopyQueuePositionResponse
+	15, // 58: holdfast.v1.MirrorService.CopyOffsets:output_type -> holdfast.v1.CopyOffsetsResponse
+	18, // 59: holdfast.v1.MirrorService.CopyScheduled:output_type -> holdfast.v1.CopyScheduledResponse
+	20, // 60: holdfast.v1.MirrorService.CopyNumbers:output_type -> holdfast.v1.CopyNumbersResponse
+	22, // 61: holdfast.v1.MirrorService.ExportMessageIds:output_type -> holdfast.v1.ExportMessageIdsResponse
+	24, // 62: holdfast.v1.MirrorService.CopyMessageIds:output_type -> holdfast.v1.CopyMessageIdsResponse
+	26, // 63: holdfast.v1.MirrorService.DiscardDiverged:output_type -> holdfast.v1.DiscardDivergedResponse
+	28, // 64: holdfast.v1.MirrorService.ReportMirrors:output_type -> holdfast.v1.ReportMirrorsResponse
+	52, // [52:65] is the sub-list for method output_type
+	39, // [39:52] is the sub-list for method input_type
+	39, // [39:39] is the sub-list for extension type_name
+	39, // [39:39] is the sub-list for extension extendee
+	0,  // [0:39] is the sub-list for field type_name
 }
 
 func init() { file_holdfast_v1_mirrors_proto_init() }
@@ -1927,7 +2173,7 @@ func file_holdfast_v1_mirrors_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_holdfast_v1_mirrors_proto_rawDesc), len(file_holdfast_v1_mirrors_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   27,
+			NumMessages:   31,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

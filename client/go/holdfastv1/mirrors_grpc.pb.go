@@ -28,6 +28,8 @@ const (
 	MirrorService_CopyOffsets_FullMethodName       = "/holdfast.v1.MirrorService/CopyOffsets"
 	MirrorService_CopyScheduled_FullMethodName     = "/holdfast.v1.MirrorService/CopyScheduled"
 	MirrorService_CopyNumbers_FullMethodName       = "/holdfast.v1.MirrorService/CopyNumbers"
+	MirrorService_ExportMessageIds_FullMethodName  = "/holdfast.v1.MirrorService/ExportMessageIds"
+	MirrorService_CopyMessageIds_FullMethodName    = "/holdfast.v1.MirrorService/CopyMessageIds"
 	MirrorService_DiscardDiverged_FullMethodName   = "/holdfast.v1.MirrorService/DiscardDiverged"
 	MirrorService_ReportMirrors_FullMethodName     = "/holdfast.v1.MirrorService/ReportMirrors"
 )
@@ -63,6 +65,13 @@ type MirrorServiceClient interface {
 	// Replaces the last numbers of a partition's producers. A promotion keeps those whose
 	// records the log has.
 	CopyNumbers(ctx context.Context, in *CopyNumbersRequest, opts ...grpc.CallOption) (*CopyNumbersResponse, error)
+	// A page of the message ids in a partition's dedup window that a copy cannot read from the
+	// records, because these may be deleted or scheduled. Empty below feature level 6. It needs
+	// only the permission to consume the topic, and wakes no partition.
+	ExportMessageIds(ctx context.Context, in *ExportMessageIdsRequest, opts ...grpc.CallOption) (*ExportMessageIdsResponse, error)
+	// Adds such a page. It leaves out the ids of records that the copy has not reached. Needs
+	// feature level 6.
+	CopyMessageIds(ctx context.Context, in *CopyMessageIdsRequest, opts ...grpc.CallOption) (*CopyMessageIdsResponse, error)
 	// Removes the last records of a read-only topic, which its next source lacks.
 	DiscardDiverged(ctx context.Context, in *DiscardDivergedRequest, opts ...grpc.CallOption) (*DiscardDivergedResponse, error)
 	ReportMirrors(ctx context.Context, in *ReportMirrorsRequest, opts ...grpc.CallOption) (*ReportMirrorsResponse, error)
@@ -166,6 +175,26 @@ func (c *mirrorServiceClient) CopyNumbers(ctx context.Context, in *CopyNumbersRe
 	return out, nil
 }
 
+func (c *mirrorServiceClient) ExportMessageIds(ctx context.Context, in *ExportMessageIdsRequest, opts ...grpc.CallOption) (*ExportMessageIdsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ExportMessageIdsResponse)
+	err := c.cc.Invoke(ctx, MirrorService_ExportMessageIds_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *mirrorServiceClient) CopyMessageIds(ctx context.Context, in *CopyMessageIdsRequest, opts ...grpc.CallOption) (*CopyMessageIdsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CopyMessageIdsResponse)
+	err := c.cc.Invoke(ctx, MirrorService_CopyMessageIds_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *mirrorServiceClient) DiscardDiverged(ctx context.Context, in *DiscardDivergedRequest, opts ...grpc.CallOption) (*DiscardDivergedResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(DiscardDivergedResponse)
@@ -217,6 +246,13 @@ type MirrorServiceServer interface {
 	// Replaces the last numbers of a partition's producers. A promotion keeps those whose
 	// records the log has.
 	CopyNumbers(context.Context, *CopyNumbersRequest) (*CopyNumbersResponse, error)
+	// A page of the message ids in a partition's dedup window that a copy cannot read from the
+	// records, because these may be deleted or scheduled. Empty below feature level 6. It needs
+	// only the permission to consume the topic, and wakes no partition.
+	ExportMessageIds(context.Context, *ExportMessageIdsRequest) (*ExportMessageIdsResponse, error)
+	// Adds such a page. It leaves out the ids of records that the copy has not reached. Needs
+	// feature level 6.
+	CopyMessageIds(context.Context, *CopyMessageIdsRequest) (*CopyMessageIdsResponse, error)
 	// Removes the last records of a read-only topic, which its next source lacks.
 	DiscardDiverged(context.Context, *DiscardDivergedRequest) (*DiscardDivergedResponse, error)
 	ReportMirrors(context.Context, *ReportMirrorsRequest) (*ReportMirrorsResponse, error)
@@ -256,6 +292,12 @@ func (UnimplementedMirrorServiceServer) CopyScheduled(context.Context, *CopySche
 }
 func (UnimplementedMirrorServiceServer) CopyNumbers(context.Context, *CopyNumbersRequest) (*CopyNumbersResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method CopyNumbers not implemented")
+}
+func (UnimplementedMirrorServiceServer) ExportMessageIds(context.Context, *ExportMessageIdsRequest) (*ExportMessageIdsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ExportMessageIds not implemented")
+}
+func (UnimplementedMirrorServiceServer) CopyMessageIds(context.Context, *CopyMessageIdsRequest) (*CopyMessageIdsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method CopyMessageIds not implemented")
 }
 func (UnimplementedMirrorServiceServer) DiscardDiverged(context.Context, *DiscardDivergedRequest) (*DiscardDivergedResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method DiscardDiverged not implemented")
@@ -446,6 +488,42 @@ func _MirrorService_CopyNumbers_Handler(srv interface{}, ctx context.Context, de
 	return interceptor(ctx, in, info, handler)
 }
 
+func _MirrorService_ExportMessageIds_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ExportMessageIdsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MirrorServiceServer).ExportMessageIds(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: MirrorService_ExportMessageIds_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MirrorServiceServer).ExportMessageIds(ctx, req.(*ExportMessageIdsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _MirrorService_CopyMessageIds_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(CopyMessageIdsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(MirrorServiceServer).CopyMessageIds(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: MirrorService_CopyMessageIds_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(MirrorServiceServer).CopyMessageIds(ctx, req.(*CopyMessageIdsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _MirrorService_DiscardDiverged_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(DiscardDivergedRequest)
 	if err := dec(in); err != nil {
@@ -524,6 +602,14 @@ var MirrorService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "CopyNumbers",
 			Handler:    _MirrorService_CopyNumbers_Handler,
+		},
+		{
+			MethodName: "ExportMessageIds",
+			Handler:    _MirrorService_ExportMessageIds_Handler,
+		},
+		{
+			MethodName: "CopyMessageIds",
+			Handler:    _MirrorService_CopyMessageIds_Handler,
 		},
 		{
 			MethodName: "DiscardDiverged",

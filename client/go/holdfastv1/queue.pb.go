@@ -455,7 +455,7 @@ type Settlement struct {
 	// Delivery.lease_token.
 	LeaseToken []byte  `protobuf:"bytes,1,opt,name=lease_token,json=leaseToken,proto3" json:"lease_token,omitempty"`
 	Outcome    Outcome `protobuf:"varint,2,opt,name=outcome,proto3,enum=holdfast.v1.Outcome" json:"outcome,omitempty"`
-	// RETRY: time until the record is delivered again, at most 30 days. Absent: the
+	// RETRY: time until the record is delivered again, at most 1,000 years. Absent: the
 	// retry delay of the group. EXTEND: time from now until the lease ends, 100 ms to
 	// 12 hours. Absent: the lease of the group.
 	Delay *durationpb.Duration `protobuf:"bytes,3,opt,name=delay,proto3" json:"delay,omitempty"`

@@ -871,7 +871,7 @@ func (*QueueConfig_DeadLetterTopic) isQueueConfig_DeadLetterTarget() {}
 type StreamConsumerConfig struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// How long a record waits after its first lease has expired, after its second, and so
-	// on. The last one repeats. At most 100, each of at most 30 days.
+	// on. The last one repeats. At most 1,000, each of at most 1,000 years.
 	ExpiryDelays []*durationpb.Duration `protobuf:"bytes,1,rep,name=expiry_delays,json=expiryDelays,proto3" json:"expiry_delays,omitempty"`
 	// The group is deleted when no member has used it for this time. A new leader begins
 	// the time again. Absent: never.
@@ -974,7 +974,8 @@ func (x *StreamConsumerConfig) GetJetstreamJson() string {
 type PushConfig struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A URL with http or https, at most 2,048 bytes. The settings of the nodes must allow
-	// its host. Required.
+	// its host. Required. A caller who may not change the group gets /<hidden> in place of
+	// the path and the query.
 	Endpoint string     `protobuf:"bytes,1,opt,name=endpoint,proto3" json:"endpoint,omitempty"`
 	Format   PushFormat `protobuf:"varint,2,opt,name=format,proto3,enum=holdfast.v1.PushFormat" json:"format,omitempty"`
 	// The name of the subscription in a WRAPPED request, at most 512 bytes. Empty: the

@@ -176,12 +176,15 @@ type LostPartition struct {
 	SurvivorNode uint32 `protobuf:"varint,2,opt,name=survivor_node,json=survivorNode,proto3" json:"survivor_node,omitempty"`
 	// The survivor has no record from this offset on.
 	EndOffset uint64 `protobuf:"varint,3,opt,name=end_offset,json=endOffset,proto3" json:"end_offset,omitempty"`
-	// When its last record was appended. Absent if it has none.
+	// When the last record before certain_end_offset was appended. Absent if there is none.
 	LastAppendTime *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=last_append_time,json=lastAppendTime,proto3" json:"last_append_time,omitempty"`
 	// The offset of the first new record.
-	NextOffset    uint64 `protobuf:"varint,5,opt,name=next_offset,json=nextOffset,proto3" json:"next_offset,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	NextOffset uint64 `protobuf:"varint,5,opt,name=next_offset,json=nextOffset,proto3" json:"next_offset,omitempty"`
+	// The survivor has all records before this offset. The writes from here to end_offset are not
+	// applied yet, and can turn out to be duplicates, or be refused.
+	CertainEndOffset uint64 `protobuf:"varint,6,opt,name=certain_end_offset,json=certainEndOffset,proto3" json:"certain_end_offset,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *LostPartition) Reset() {
@@ -245,6 +248,13 @@ func (x *LostPartition) GetLastAppendTime() *timestamppb.Timestamp {
 func (x *LostPartition) GetNextOffset() uint64 {
 	if x != nil {
 		return x.NextOffset
+	}
+	return 0
+}
+
+func (x *LostPartition) GetCertainEndOffset() uint64 {
+	if x != nil {
+		return x.CertainEndOffset
 	}
 	return 0
 }
@@ -701,7 +711,7 @@ const file_holdfast_v1_recovery_proto_rawDesc = "" +
 	"partitions\x18\x03 \x03(\v2\x1a.holdfast.v1.LostPartitionR\n" +
 	"partitions\x12\x1a\n" +
 	"\bwarnings\x18\x04 \x03(\tR\bwarnings\x12\x1c\n" +
-	"\tobstacles\x18\x05 \x03(\tR\tobstacles\"\xf5\x01\n" +
+	"\tobstacles\x18\x05 \x03(\tR\tobstacles\"\xa3\x02\n" +
 	"\rLostPartition\x129\n" +
 	"\tpartition\x18\x01 \x01(\v2\x1b.holdfast.v1.TopicPartitionR\tpartition\x12#\n" +
 	"\rsurvivor_node\x18\x02 \x01(\rR\fsurvivorNode\x12\x1d\n" +
@@ -709,7 +719,8 @@ const file_holdfast_v1_recovery_proto_rawDesc = "" +
 	"end_offset\x18\x03 \x01(\x04R\tendOffset\x12D\n" +
 	"\x10last_append_time\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x0elastAppendTime\x12\x1f\n" +
 	"\vnext_offset\x18\x05 \x01(\x04R\n" +
-	"nextOffset\"e\n" +
+	"nextOffset\x12,\n" +
+	"\x12certain_end_offset\x18\x06 \x01(\x04R\x10certainEndOffset\"e\n" +
 	"\x14StartRecoveryRequest\x124\n" +
 	"\x04plan\x18\x01 \x01(\v2 .holdfast.v1.PlanRecoveryRequestR\x04plan\x12\x17\n" +
 	"\aplan_id\x18\x02 \x01(\tR\x06planId\"L\n" +

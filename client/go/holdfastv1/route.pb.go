@@ -26,12 +26,16 @@ const (
 type Partitioner int32
 
 const (
-	// Each partition owns a range of key hashes. A new partition takes half of one
-	// range, and the records of each key stay in order.
+	// In a request: KAFKA for a new topic, and no change for one that exists. In a
+	// response, and in the definition of a mirror: RANGES.
 	Partitioner_PARTITIONER_UNSPECIFIED Partitioner = 0
 	// As Kafka's Java producer: murmur2 of the key, modulo the number of partitions.
 	// New partitions move most keys, and readers do not wait for their older records.
 	Partitioner_PARTITIONER_KAFKA Partitioner = 1
+	// Each partition owns a range of key hashes. A new partition takes half of one
+	// range, and the records of each key stay in order. Kafka's producers place keys
+	// otherwise, so they must not write keys to such a topic. Only in requests.
+	Partitioner_PARTITIONER_RANGES Partitioner = 2
 )
 
 // Enum value maps for Partitioner.
@@ -39,10 +43,12 @@ var (
 	Partitioner_name = map[int32]string{
 		0: "PARTITIONER_UNSPECIFIED",
 		1: "PARTITIONER_KAFKA",
+		2: "PARTITIONER_RANGES",
 	}
 	Partitioner_value = map[string]int32{
 		"PARTITIONER_UNSPECIFIED": 0,
 		"PARTITIONER_KAFKA":       1,
+		"PARTITIONER_RANGES":      2,
 	}
 )
 
@@ -597,10 +603,11 @@ const file_holdfast_v1_route_proto_rawDesc = "" +
 	"\x12WatchRoutesRequest\x12\x16\n" +
 	"\x06topics\x18\x01 \x03(\tR\x06topics\"M\n" +
 	"\x13WatchRoutesResponse\x126\n" +
-	"\x06routes\x18\x01 \x01(\v2\x1e.holdfast.v1.GetRoutesResponseR\x06routes*G\n" +
+	"\x06routes\x18\x01 \x01(\v2\x1e.holdfast.v1.GetRoutesResponseR\x06routes*e\n" +
 	"\vPartitioner\x12\x1b\n" +
 	"\x17PARTITIONER_UNSPECIFIED\x10\x00\x12\x1b\n" +
-	"\x11PARTITIONER_KAFKA\x10\x01\x1a\x04\xc0\x83\x1c\x022\xc5\x01\n" +
+	"\x11PARTITIONER_KAFKA\x10\x01\x1a\x04\xc0\x83\x1c\x02\x12\x1c\n" +
+	"\x12PARTITIONER_RANGES\x10\x02\x1a\x04\xc0\x83\x1c\x062\xc5\x01\n" +
 	"\fRouteService\x12a\n" +
 	"\tGetRoutes\x12\x1d.holdfast.v1.GetRoutesRequest\x1a\x1e.holdfast.v1.GetRoutesResponse\"\x15\x82\xd3\xe4\x93\x02\f\x12\n" +
 	"/v1/routes\x90\x02\x01\x12R\n" +

@@ -113,6 +113,9 @@ const (
 	// An exchange. The resource is NAMESPACE/NAME, or /NAME in the namespace "/". In
 	// NAMESPACE, write % as %25 and / as %2F.
 	ResourceType_RESOURCE_TYPE_EXCHANGE ResourceType = 6
+	// A declared queue, named as an exchange is. It includes the topic that the queue owns,
+	// its group there, and its dead letters, but no other topic.
+	ResourceType_RESOURCE_TYPE_QUEUE ResourceType = 7
 )
 
 // Enum value maps for ResourceType.
@@ -125,6 +128,7 @@ var (
 		4: "RESOURCE_TYPE_CLUSTER",
 		5: "RESOURCE_TYPE_SUBJECT",
 		6: "RESOURCE_TYPE_EXCHANGE",
+		7: "RESOURCE_TYPE_QUEUE",
 	}
 	ResourceType_value = map[string]int32{
 		"RESOURCE_TYPE_UNSPECIFIED": 0,
@@ -134,6 +138,7 @@ var (
 		"RESOURCE_TYPE_CLUSTER":     4,
 		"RESOURCE_TYPE_SUBJECT":     5,
 		"RESOURCE_TYPE_EXCHANGE":    6,
+		"RESOURCE_TYPE_QUEUE":       7,
 	}
 )
 
@@ -2143,7 +2148,7 @@ const file_holdfast_v1_security_proto_rawDesc = "" +
 	"\rACTION_CREATE\x10\x04\x12\x10\n" +
 	"\fACTION_ALTER\x10\x05\x12\x11\n" +
 	"\rACTION_DELETE\x10\x06\x12\x12\n" +
-	"\x0eACTION_OPERATE\x10\a*\xd9\x01\n" +
+	"\x0eACTION_OPERATE\x10\a*\xf8\x01\n" +
 	"\fResourceType\x12\x1d\n" +
 	"\x19RESOURCE_TYPE_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13RESOURCE_TYPE_TOPIC\x10\x01\x12\x17\n" +
@@ -2151,7 +2156,8 @@ const file_holdfast_v1_security_proto_rawDesc = "" +
 	"\x16RESOURCE_TYPE_PRODUCER\x10\x03\x12\x19\n" +
 	"\x15RESOURCE_TYPE_CLUSTER\x10\x04\x12\x1f\n" +
 	"\x15RESOURCE_TYPE_SUBJECT\x10\x05\x1a\x04\xc0\x83\x1c\x02\x12 \n" +
-	"\x16RESOURCE_TYPE_EXCHANGE\x10\x06\x1a\x04\xc0\x83\x1c\x022\x99\v\n" +
+	"\x16RESOURCE_TYPE_EXCHANGE\x10\x06\x1a\x04\xc0\x83\x1c\x02\x12\x1d\n" +
+	"\x13RESOURCE_TYPE_QUEUE\x10\a\x1a\x04\xc0\x83\x1c\x062\x99\v\n" +
 	"\x0fSecurityService\x12c\n" +
 	"\n" +
 	"CreateUser\x12\x1e.holdfast.v1.CreateUserRequest\x1a\x1f.holdfast.v1.CreateUserResponse\"\x14\x82\xd3\xe4\x93\x02\x0e:\x01*\"\t/v1/users\x12j\n" +

@@ -438,9 +438,12 @@ func (x *FindRecordsResponse) GetPending() uint64 {
 }
 
 type DeleteRecordRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Topic         string                 `protobuf:"bytes,1,opt,name=topic,proto3" json:"topic,omitempty"`
-	Offset        uint64                 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Topic  string                 `protobuf:"bytes,1,opt,name=topic,proto3" json:"topic,omitempty"`
+	Offset uint64                 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
+	// Each replica deletes the record's bytes from its files, soon after the response. It is
+	// refused while a backup, a bound queue or an MQTT session needs the record.
+	Erase         bool `protobuf:"varint,70,opt,name=erase,proto3" json:"erase,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -487,6 +490,13 @@ func (x *DeleteRecordRequest) GetOffset() uint64 {
 		return x.Offset
 	}
 	return 0
+}
+
+func (x *DeleteRecordRequest) GetErase() bool {
+	if x != nil {
+		return x.Erase
+	}
+	return false
 }
 
 type DeleteRecordResponse struct {
@@ -1198,10 +1208,11 @@ const file_holdfast_v1_stream_proto_rawDesc = "" +
 	"\arecords\x18\x02 \x03(\v2\x19.holdfast.v1.StoredRecordR\arecords\x12\x1f\n" +
 	"\vnext_offset\x18\x03 \x01(\x04R\n" +
 	"nextOffset\x12\x18\n" +
-	"\apending\x18\x04 \x01(\x04R\apending\"C\n" +
+	"\apending\x18\x04 \x01(\x04R\apending\"Y\n" +
 	"\x13DeleteRecordRequest\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\"K\n" +
+	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x14\n" +
+	"\x05erase\x18F \x01(\bR\x05erase\"K\n" +
 	"\x14DeleteRecordResponse\x123\n" +
 	"\x06header\x18\x01 \x01(\v2\x1b.holdfast.v1.ResponseHeaderR\x06header\"\x96\x01\n" +
 	"\x12PurgeStreamRequest\x12\x14\n" +

@@ -39,7 +39,8 @@ type StreamServiceClient interface {
 	// Reads the records of some subjects, and counts how many follow.
 	FindRecords(ctx context.Context, in *FindRecordsRequest, opts ...grpc.CallOption) (*FindRecordsResponse, error)
 	// Deletes one record, also for queue groups. It fails with RECORD_NOT_FOUND
-	// if there is none. Its bytes stay on the disks until their file is rewritten or deleted.
+	// if there is none. Without `erase`, its bytes stay on the disks until their file is
+	// rewritten or deleted.
 	DeleteRecord(ctx context.Context, in *DeleteRecordRequest, opts ...grpc.CallOption) (*DeleteRecordResponse, error)
 	// Deletes records in steps, oldest first. After a failure, some can be deleted.
 	PurgeStream(ctx context.Context, in *PurgeStreamRequest, opts ...grpc.CallOption) (*PurgeStreamResponse, error)
@@ -140,7 +141,8 @@ type StreamServiceServer interface {
 	// Reads the records of some subjects, and counts how many follow.
 	FindRecords(context.Context, *FindRecordsRequest) (*FindRecordsResponse, error)
 	// Deletes one record, also for queue groups. It fails with RECORD_NOT_FOUND
-	// if there is none. Its bytes stay on the disks until their file is rewritten or deleted.
+	// if there is none. Without `erase`, its bytes stay on the disks until their file is
+	// rewritten or deleted.
 	DeleteRecord(context.Context, *DeleteRecordRequest) (*DeleteRecordResponse, error)
 	// Deletes records in steps, oldest first. After a failure, some can be deleted.
 	PurgeStream(context.Context, *PurgeStreamRequest) (*PurgeStreamResponse, error)

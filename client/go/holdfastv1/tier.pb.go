@@ -211,7 +211,7 @@ type GetTierResponse struct {
 	Topics []string `protobuf:"bytes,3,rep,name=topics,proto3" json:"topics,omitempty"`
 	// So many deleted topics can still have objects.
 	DeletedTopics uint32 `protobuf:"varint,4,opt,name=deleted_topics,json=deletedTopics,proto3" json:"deleted_topics,omitempty"`
-	// The cluster keeps all objects from before the recovery of its metadata: see AdoptTier.
+	// The cluster keeps objects that a copy of it, or its original, may need: see AdoptTier.
 	AwaitsAdoption bool `protobuf:"varint,5,opt,name=awaits_adoption,json=awaitsAdoption,proto3" json:"awaits_adoption,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache

@@ -35,8 +35,8 @@ type TierServiceClient interface {
 	// the store has objects of topics, its place cannot change.
 	SetTier(ctx context.Context, in *SetTierRequest, opts ...grpc.CallOption) (*SetTierResponse, error)
 	GetTier(ctx context.Context, in *GetTierRequest, opts ...grpc.CallOption) (*GetTierResponse, error)
-	// Lets a cluster whose metadata were recovered delete the objects from before the
-	// recovery, when it no longer needs them. Never call it on a copy of a running cluster.
+	// Lets a cluster that was recovered, moved or cloned delete the objects that it no
+	// longer needs. Never call it on a copy of a running cluster.
 	AdoptTier(ctx context.Context, in *AdoptTierRequest, opts ...grpc.CallOption) (*AdoptTierResponse, error)
 }
 
@@ -89,8 +89,8 @@ type TierServiceServer interface {
 	// the store has objects of topics, its place cannot change.
 	SetTier(context.Context, *SetTierRequest) (*SetTierResponse, error)
 	GetTier(context.Context, *GetTierRequest) (*GetTierResponse, error)
-	// Lets a cluster whose metadata were recovered delete the objects from before the
-	// recovery, when it no longer needs them. Never call it on a copy of a running cluster.
+	// Lets a cluster that was recovered, moved or cloned delete the objects that it no
+	// longer needs. Never call it on a copy of a running cluster.
 	AdoptTier(context.Context, *AdoptTierRequest) (*AdoptTierResponse, error)
 	mustEmbedUnimplementedTierServiceServer()
 }

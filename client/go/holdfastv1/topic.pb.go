@@ -144,17 +144,17 @@ func (MirrorRole) EnumDescriptor() ([]byte, []int) {
 type TopicConfig struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// 1 to 10,000. 0: 1. Can be raised later, except in a topic with a dedup_window:
-	// see Partitioner for what happens to the keys.
+	// see Partitioner and UpdateTopicRequest.move_keys for what happens to the keys.
 	//
-	// An ordered queue group delivers a key from a new partition after it has settled that
-	// key's records in the old one. The whole new partition waits while more than 10,000
+	// With ranges, an ordered queue group delivers a key from a new partition after it has
+	// settled that key's records in the old one. The whole new partition waits while more than 10,000
 	// such keys are unsettled; in an EXCLUSIVE group, while any is ready or leased. A
 	// seek or redrive in the old partition makes the new one wait again, and so needs its
 	// leader. A consumer group gets the new partition when it has committed the older
 	// records.
 	Partitions uint32 `protobuf:"varint,1,opt,name=partitions,proto3" json:"partitions,omitempty"`
-	// Copies of each partition, each on another node. An odd number. 0: 3, or 1 on a
-	// cluster of one node.
+	// Copies of each partition, each on another node. An odd number. 0: 3, or 1 until the
+	// cluster has three nodes.
 	Replicas uint32 `protobuf:"varint,2,opt,name=replicas,proto3" json:"replicas,omitempty"`
 	// Records older than this are deleted. At least 1 s. Absent: no limit by age.
 	RetainFor *durationpb.Duration `protobuf:"bytes,3,opt,name=retain_for,json=retainFor,proto3" json:"retain_for,omitempty"`
@@ -175,8 +175,8 @@ type TopicConfig struct {
 	// the oldest.
 	RejectWhenFull bool `protobuf:"varint,7,opt,name=reject_when_full,json=rejectWhenFull,proto3" json:"reject_when_full,omitempty"`
 	// A record is not stored again if one with the same message_id was stored in the
-	// same partition within this time, by whichever producer. 1 s to 100 years. A
-	// partition remembers the last million ids. Absent: message ids are ignored.
+	// same partition within this time, by whichever producer. 1 s to 100 years.
+	// Absent: message ids are ignored.
 	//
 	// The other records of a batch with duplicates are stored. A longer window does not
 	// bring forgotten ids back. The window of a scheduled record begins when the node
@@ -189,7 +189,7 @@ type TopicConfig struct {
 	// and compressed if they are. More is refused with QUOTA_EXCEEDED and not
 	// stored. 0: no limit.
 	PublishBytesPerSecond uint64 `protobuf:"varint,10,opt,name=publish_bytes_per_second,json=publishBytesPerSecond,proto3" json:"publish_bytes_per_second,omitempty"`
-	// How a key chooses its partition. It cannot be changed later.
+	// How a key chooses its partition. It cannot be changed later. Default: KAFKA.
 	Partitioner Partitioner `protobuf:"varint,11,opt,name=partitioner,proto3,enum=holdfast.v1.Partitioner" json:"partitioner,omitempty"`
 	// Largest batch of new records, in bytes as it is sent: encoded, and compressed if
 	// it is. Kafka calls it max.message.bytes. At most 17 MiB, or limits.batch-size of the
@@ -1018,7 +1018,11 @@ type UpdateTopicRequest struct {
 	// Check the request and answer as if the topic were changed, but do not change it.
 	PlanOnly bool `protobuf:"varint,5,opt,name=plan_only,json=planOnly,proto3" json:"plan_only,omitempty"`
 	// Replaces Topic.entry; update_mask can then be empty. Absent: it stays.
-	Entry         *TopicEntry `protobuf:"bytes,6,opt,name=entry,proto3" json:"entry,omitempty"`
+	Entry *TopicEntry `protobuf:"bytes,6,opt,name=entry,proto3" json:"entry,omitempty"`
+	// Accepts that new partitions move keys away from their older records: their order is
+	// lost, and compaction keeps their old values. Without it, a topic with Kafka's
+	// partitioner gets more partitions only if it has never had a record.
+	MoveKeys      bool `protobuf:"varint,60,opt,name=move_keys,json=moveKeys,proto3" json:"move_keys,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1093,6 +1097,13 @@ func (x *UpdateTopicRequest) GetEntry() *TopicEntry {
 		return x.Entry
 	}
 	return nil
+}
+
+func (x *UpdateTopicRequest) GetMoveKeys() bool {
+	if x != nil {
+		return x.MoveKeys
+	}
+	return false
 }
 
 type UpdateTopicResponse struct {
@@ -1870,7 +1881,7 @@ const file_holdfast_v1_topic_proto_rawDesc = "" +
 	"\tsplit_off\x18\x03 \x01(\v2\x15.holdfast.v1.SplitOffR\bsplitOff\"t\n" +
 	"\x13CreateTopicResponse\x123\n" +
 	"\x06header\x18\x01 \x01(\v2\x1b.holdfast.v1.ResponseHeaderR\x06header\x12(\n" +
-	"\x05topic\x18\x02 \x01(\v2\x12.holdfast.v1.TopicR\x05topic\"\x8e\x02\n" +
+	"\x05topic\x18\x02 \x01(\v2\x12.holdfast.v1.TopicR\x05topic\"\xab\x02\n" +
 	"\x12UpdateTopicRequest\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x120\n" +
 	"\x06config\x18\x02 \x01(\v2\x18.holdfast.v1.TopicConfigR\x06config\x12;\n" +
@@ -1878,7 +1889,8 @@ const file_holdfast_v1_topic_proto_rawDesc = "" +
 	"updateMask\x12)\n" +
 	"\x10expected_version\x18\x04 \x01(\x04R\x0fexpectedVersion\x12\x1b\n" +
 	"\tplan_only\x18\x05 \x01(\bR\bplanOnly\x12-\n" +
-	"\x05entry\x18\x06 \x01(\v2\x17.holdfast.v1.TopicEntryR\x05entry\"t\n" +
+	"\x05entry\x18\x06 \x01(\v2\x17.holdfast.v1.TopicEntryR\x05entry\x12\x1b\n" +
+	"\tmove_keys\x18< \x01(\bR\bmoveKeys\"t\n" +
 	"\x13UpdateTopicResponse\x123\n" +
 	"\x06header\x18\x01 \x01(\v2\x1b.holdfast.v1.ResponseHeaderR\x06header\x12(\n" +
 	"\x05topic\x18\x02 \x01(\v2\x12.holdfast.v1.TopicR\x05topic\"I\n" +

@@ -38,8 +38,8 @@ type TopicServiceClient interface {
 	// and reads of a whole topic do so, and therefore need a majority for the metadata.
 	GetTopic(ctx context.Context, in *GetTopicRequest, opts ...grpc.CallOption) (*GetTopicResponse, error)
 	ListTopics(ctx context.Context, in *ListTopicsRequest, opts ...grpc.CallOption) (*ListTopicsResponse, error)
-	// Changes settings of a topic. They take effect within seconds; replicas are
-	// copied or deleted in the background.
+	// Changes settings of a topic, all or none. They take effect within seconds; replicas
+	// are copied or deleted in the background.
 	UpdateTopic(ctx context.Context, in *UpdateTopicRequest, opts ...grpc.CallOption) (*UpdateTopicResponse, error)
 	// Deletes the topic and all its records. This cannot be undone.
 	DeleteTopic(ctx context.Context, in *DeleteTopicRequest, opts ...grpc.CallOption) (*DeleteTopicResponse, error)
@@ -126,8 +126,8 @@ type TopicServiceServer interface {
 	// and reads of a whole topic do so, and therefore need a majority for the metadata.
 	GetTopic(context.Context, *GetTopicRequest) (*GetTopicResponse, error)
 	ListTopics(context.Context, *ListTopicsRequest) (*ListTopicsResponse, error)
-	// Changes settings of a topic. They take effect within seconds; replicas are
-	// copied or deleted in the background.
+	// Changes settings of a topic, all or none. They take effect within seconds; replicas
+	// are copied or deleted in the background.
 	UpdateTopic(context.Context, *UpdateTopicRequest) (*UpdateTopicResponse, error)
 	// Deletes the topic and all its records. This cannot be undone.
 	DeleteTopic(context.Context, *DeleteTopicRequest) (*DeleteTopicResponse, error)

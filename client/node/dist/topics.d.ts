@@ -11,8 +11,13 @@ export declare class Topics {
     ensure(name: string, config?: TopicConfig): Promise<Topic>;
     get(name: string): Promise<Topic>;
     list(prefix?: string): Promise<Topic[]>;
-    /** Changes the given settings. Null restores a default. */
-    update(name: string, config: TopicConfig): Promise<Topic>;
+    /**
+     * Changes the given settings, all or none. Null restores a default.
+     * `moveKeys` accepts that new partitions move most keys, which then lose their order.
+     */
+    update(name: string, config: TopicConfig, options?: {
+        moveKeys?: boolean;
+    }): Promise<Topic>;
     /** Deletes the records of a partition before an offset. */
     trim(topic: string, partition: number, beforeOffset: number): Promise<void>;
     delete(name: string): Promise<void>;

@@ -35,12 +35,16 @@ class Topics {
         } while (pageToken);
         return topics;
     }
-    /** Changes the given settings. Null restores a default. */
-    async update(name, config) {
+    /**
+     * Changes the given settings, all or none. Null restores a default.
+     * `moveKeys` accepts that new partitions move most keys, which then lose their order.
+     */
+    async update(name, config, options = {}) {
         (0, checks_1.check)('name', name, 'string');
+        (0, checks_1.checkOptions)(options, { moveKeys: 'boolean' });
         (0, api_1.checkMessage)('TopicConfig', config);
         const paths = Object.entries(config).flatMap(([key, value]) => (value === undefined ? [] : key.replace(/[A-Z]/g, '_$&').toLowerCase()));
-        return (await this.cluster.call(api_1.TopicService.UpdateTopic, () => ({ name, config, updateMask: { paths } }))).topic;
+        return (await this.cluster.call(api_1.TopicService.UpdateTopic, () => ({ name, config, updateMask: { paths }, moveKeys: options.moveKeys }))).topic;
     }
     /** Deletes the records of a partition before an offset. */
     async trim(topic, partition, beforeOffset) {

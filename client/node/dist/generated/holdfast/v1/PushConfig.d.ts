@@ -14,7 +14,8 @@ import type { PushFormat as _holdfast_v1_PushFormat, PushFormat__Output as _hold
 export interface PushConfig {
     /**
      * A URL with http or https, at most 2,048 bytes. The settings of the nodes must allow
-     * its host. Required.
+     * its host. Required. A caller who may not change the group gets /<hidden> in place of
+     * the path and the query.
      */
     'endpoint'?: (string);
     'format'?: (_holdfast_v1_PushFormat);
@@ -39,7 +40,8 @@ export interface PushConfig {
 export interface PushConfig__Output {
     /**
      * A URL with http or https, at most 2,048 bytes. The settings of the nodes must allow
-     * its host. Required.
+     * its host. Required. A caller who may not change the group gets /<hidden> in place of
+     * the path and the query.
      */
     'endpoint': (string);
     'format': (_holdfast_v1_PushFormat__Output);

@@ -8,7 +8,7 @@ export interface Settlement {
     'leaseToken'?: (Buffer | Uint8Array | string);
     'outcome'?: (_holdfast_v1_Outcome);
     /**
-     * RETRY: time until the record is delivered again, at most 30 days. Absent: the
+     * RETRY: time until the record is delivered again, at most 1,000 years. Absent: the
      * retry delay of the group. EXTEND: time from now until the lease ends, 100 ms to
      * 12 hours. Absent: the lease of the group.
      */
@@ -50,7 +50,7 @@ export interface Settlement__Output {
     'leaseToken': (Buffer);
     'outcome': (_holdfast_v1_Outcome__Output);
     /**
-     * RETRY: time until the record is delivered again, at most 30 days. Absent: the
+     * RETRY: time until the record is delivered again, at most 1,000 years. Absent: the
      * retry delay of the group. EXTEND: time from now until the lease ends, 100 ms to
      * 12 hours. Absent: the lease of the group.
      */

@@ -10,7 +10,7 @@ import type { Long } from '@grpc/proto-loader';
 export interface StreamConsumerConfig {
     /**
      * How long a record waits after its first lease has expired, after its second, and so
-     * on. The last one repeats. At most 100, each of at most 30 days.
+     * on. The last one repeats. At most 1,000, each of at most 1,000 years.
      */
     'expiryDelays'?: (_google_protobuf_Duration)[];
     /**
@@ -46,7 +46,7 @@ export interface StreamConsumerConfig {
 export interface StreamConsumerConfig__Output {
     /**
      * How long a record waits after its first lease has expired, after its second, and so
-     * on. The last one repeats. At most 100, each of at most 30 days.
+     * on. The last one repeats. At most 1,000, each of at most 1,000 years.
      */
     'expiryDelays': (_google_protobuf_Duration__Output)[];
     /**

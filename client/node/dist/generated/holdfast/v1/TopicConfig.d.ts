@@ -7,10 +7,10 @@ import type { Long } from '@grpc/proto-loader';
 export interface TopicConfig {
     /**
      * 1 to 10,000. 0: 1. Can be raised later, except in a topic with a dedup_window:
-     * see Partitioner for what happens to the keys.
+     * see Partitioner and UpdateTopicRequest.move_keys for what happens to the keys.
      *
-     * An ordered queue group delivers a key from a new partition after it has settled that
-     * key's records in the old one. The whole new partition waits while more than 10,000
+     * With ranges, an ordered queue group delivers a key from a new partition after it has
+     * settled that key's records in the old one. The whole new partition waits while more than 10,000
      * such keys are unsettled; in an EXCLUSIVE group, while any is ready or leased. A
      * seek or redrive in the old partition makes the new one wait again, and so needs its
      * leader. A consumer group gets the new partition when it has committed the older
@@ -18,8 +18,8 @@ export interface TopicConfig {
      */
     'partitions'?: (number);
     /**
-     * Copies of each partition, each on another node. An odd number. 0: 3, or 1 on a
-     * cluster of one node.
+     * Copies of each partition, each on another node. An odd number. 0: 3, or 1 until the
+     * cluster has three nodes.
      */
     'replicas'?: (number);
     /**
@@ -52,8 +52,8 @@ export interface TopicConfig {
     'rejectWhenFull'?: (boolean);
     /**
      * A record is not stored again if one with the same message_id was stored in the
-     * same partition within this time, by whichever producer. 1 s to 100 years. A
-     * partition remembers the last million ids. Absent: message ids are ignored.
+     * same partition within this time, by whichever producer. 1 s to 100 years.
+     * Absent: message ids are ignored.
      *
      * The other records of a batch with duplicates are stored. A longer window does not
      * bring forgotten ids back. The window of a scheduled record begins when the node
@@ -72,7 +72,7 @@ export interface TopicConfig {
      */
     'publishBytesPerSecond'?: (number | string | Long);
     /**
-     * How a key chooses its partition. It cannot be changed later.
+     * How a key chooses its partition. It cannot be changed later. Default: KAFKA.
      */
     'partitioner'?: (_holdfast_v1_Partitioner);
     /**
@@ -160,10 +160,10 @@ export interface TopicConfig {
 export interface TopicConfig__Output {
     /**
      * 1 to 10,000. 0: 1. Can be raised later, except in a topic with a dedup_window:
-     * see Partitioner for what happens to the keys.
+     * see Partitioner and UpdateTopicRequest.move_keys for what happens to the keys.
      *
-     * An ordered queue group delivers a key from a new partition after it has settled that
-     * key's records in the old one. The whole new partition waits while more than 10,000
+     * With ranges, an ordered queue group delivers a key from a new partition after it has
+     * settled that key's records in the old one. The whole new partition waits while more than 10,000
      * such keys are unsettled; in an EXCLUSIVE group, while any is ready or leased. A
      * seek or redrive in the old partition makes the new one wait again, and so needs its
      * leader. A consumer group gets the new partition when it has committed the older
@@ -171,8 +171,8 @@ export interface TopicConfig__Output {
      */
     'partitions': (number);
     /**
-     * Copies of each partition, each on another node. An odd number. 0: 3, or 1 on a
-     * cluster of one node.
+     * Copies of each partition, each on another node. An odd number. 0: 3, or 1 until the
+     * cluster has three nodes.
      */
     'replicas': (number);
     /**
@@ -205,8 +205,8 @@ export interface TopicConfig__Output {
     'rejectWhenFull': (boolean);
     /**
      * A record is not stored again if one with the same message_id was stored in the
-     * same partition within this time, by whichever producer. 1 s to 100 years. A
-     * partition remembers the last million ids. Absent: message ids are ignored.
+     * same partition within this time, by whichever producer. 1 s to 100 years.
+     * Absent: message ids are ignored.
      *
      * The other records of a batch with duplicates are stored. A longer window does not
      * bring forgotten ids back. The window of a scheduled record begins when the node
@@ -225,7 +225,7 @@ export interface TopicConfig__Output {
      */
     'publishBytesPerSecond': (number);
     /**
-     * How a key chooses its partition. It cannot be changed later.
+     * How a key chooses its partition. It cannot be changed later. Default: KAFKA.
      */
     'partitioner': (_holdfast_v1_Partitioner__Output);
     /**

@@ -77,16 +77,16 @@ export interface TopicServiceClient extends grpc.Client {
     trimTopic(argument: _holdfast_v1_TrimTopicRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_holdfast_v1_TrimTopicResponse__Output>): grpc.ClientUnaryCall;
     trimTopic(argument: _holdfast_v1_TrimTopicRequest, callback: grpc.requestCallback<_holdfast_v1_TrimTopicResponse__Output>): grpc.ClientUnaryCall;
     /**
-     * Changes settings of a topic. They take effect within seconds; replicas are
-     * copied or deleted in the background.
+     * Changes settings of a topic, all or none. They take effect within seconds; replicas
+     * are copied or deleted in the background.
      */
     UpdateTopic(argument: _holdfast_v1_UpdateTopicRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_holdfast_v1_UpdateTopicResponse__Output>): grpc.ClientUnaryCall;
     UpdateTopic(argument: _holdfast_v1_UpdateTopicRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_holdfast_v1_UpdateTopicResponse__Output>): grpc.ClientUnaryCall;
     UpdateTopic(argument: _holdfast_v1_UpdateTopicRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_holdfast_v1_UpdateTopicResponse__Output>): grpc.ClientUnaryCall;
     UpdateTopic(argument: _holdfast_v1_UpdateTopicRequest, callback: grpc.requestCallback<_holdfast_v1_UpdateTopicResponse__Output>): grpc.ClientUnaryCall;
     /**
-     * Changes settings of a topic. They take effect within seconds; replicas are
-     * copied or deleted in the background.
+     * Changes settings of a topic, all or none. They take effect within seconds; replicas
+     * are copied or deleted in the background.
      */
     updateTopic(argument: _holdfast_v1_UpdateTopicRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_holdfast_v1_UpdateTopicResponse__Output>): grpc.ClientUnaryCall;
     updateTopic(argument: _holdfast_v1_UpdateTopicRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_holdfast_v1_UpdateTopicResponse__Output>): grpc.ClientUnaryCall;
@@ -113,8 +113,8 @@ export interface TopicServiceHandlers extends grpc.UntypedServiceImplementation 
      */
     TrimTopic: grpc.handleUnaryCall<_holdfast_v1_TrimTopicRequest__Output, _holdfast_v1_TrimTopicResponse>;
     /**
-     * Changes settings of a topic. They take effect within seconds; replicas are
-     * copied or deleted in the background.
+     * Changes settings of a topic, all or none. They take effect within seconds; replicas
+     * are copied or deleted in the background.
      */
     UpdateTopic: grpc.handleUnaryCall<_holdfast_v1_UpdateTopicRequest__Output, _holdfast_v1_UpdateTopicResponse>;
 }

@@ -26,6 +26,12 @@ export interface UpdateTopicRequest {
      * Replaces Topic.entry; update_mask can then be empty. Absent: it stays.
      */
     'entry'?: (_holdfast_v1_TopicEntry | null);
+    /**
+     * Accepts that new partitions move keys away from their older records: their order is
+     * lost, and compaction keeps their old values. Without it, a topic with Kafka's
+     * partitioner gets more partitions only if it has never had a record.
+     */
+    'moveKeys'?: (boolean);
 }
 export interface UpdateTopicRequest__Output {
     'name': (string);
@@ -51,4 +57,10 @@ export interface UpdateTopicRequest__Output {
      * Replaces Topic.entry; update_mask can then be empty. Absent: it stays.
      */
     'entry': (_holdfast_v1_TopicEntry__Output | null);
+    /**
+     * Accepts that new partitions move keys away from their older records: their order is
+     * lost, and compaction keeps their old values. Without it, a topic with Kafka's
+     * partitioner gets more partitions only if it has never had a record.
+     */
+    'moveKeys': (boolean);
 }

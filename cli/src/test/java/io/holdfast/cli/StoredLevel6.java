@@ -34,7 +34,7 @@ record StoredLevel6(HoldfastClient client, String place) {
                     .create(topic, TopicConfig.builder().dedupWindow(WINDOW).build());
             List.of("first", "second").forEach(id -> send(topic, id));
         }
-        client.topics().trim(new TopicPartition(name("trimmed"), 0), 1);
+        client.topics().trim(new TopicPartition(name("trimmed"), 0, 0), 1);
         discardTheSecond(name("discarded"));
 
         client.topics()
