@@ -320,7 +320,7 @@ public final class GroupConsumer implements AutoCloseable {
      * Commits all records that polls have returned.
      *
      * @throws HoldfastException OWNERSHIP_LOST if this consumer no longer owns one of the partitions. The offsets of the others are
-     *     committed
+     *     committed, and the outcome is then UNKNOWN
      */
     public void commit() {
         HoldfastException refused = offsets.commit(assignment.readings(), GroupReading::position, results::check);

@@ -77,7 +77,9 @@ final class GroupOffsets {
                 refused = attempts.get() > 1 ? refusal.afterUnknown() : refusal;
             }
         }
-        return refused;
+        return refused != null && answers.stream().anyMatch(GrpcErrors::isSuccess)
+                ? refused.afterFirstSteps()
+                : refused;
     }
 
     /**
