@@ -72,7 +72,13 @@ public final class RabbitMqPlugin implements ProtocolPlugin {
                 Setting.LISTEN_AMQP_PORT,
                 () -> new Amqp10Gateway(
                         jms.apply(Amqp10Gateway.NAME), new AmqpGateway(core.gateway(), started, memory)));
-        host.addGateway(Setting.LISTEN_STOMP_PORT, () -> new StompGateway(core.gateway(), started, memory));
+        host.addGateway(
+                Setting.LISTEN_STOMP_PORT,
+                () -> new StompGateway(
+                        core.gateway(),
+                        started,
+                        () -> started.parts().topology().view().all().size() == 1,
+                        memory));
         host.addGateway(Setting.LISTEN_RABBITMQ_HTTP_PORT, () -> new ManagementGateway(core.gateway()));
     }
 

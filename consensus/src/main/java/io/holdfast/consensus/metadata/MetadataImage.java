@@ -380,4 +380,9 @@ public final class MetadataImage {
                 .setPartition(partition)
                 .build();
     }
+
+    /** Whether a topic has no setting but its partitioner, and therefore no limit. */
+    public static boolean isPlain(TopicRow topic) {
+        return topic.getConfig().toBuilder().clearPartitioner().build().getSerializedSize() == 0;
+    }
 }

@@ -2,7 +2,6 @@ package io.holdfast.consensus.metadata;
 
 import io.holdfast.internal.v1.MetadataImageRow;
 import io.holdfast.internal.v1.TopicRow;
-import io.holdfast.v1.Partitioner;
 import io.holdfast.v1.SettledRetention;
 import io.holdfast.v1.TopicConfig;
 import java.util.Collection;
@@ -41,10 +40,6 @@ public record Topics(
     private static final String RESERVED = "__holdfast";
 
     private static final String DRAINING = RESERVED + "-deleted-";
-
-    private static final TopicConfig ONLY_PARTITIONER = TopicConfig.newBuilder()
-            .setPartitioner(Partitioner.PARTITIONER_KAFKA)
-            .build();
 
     static Topics of(MetadataImageRow snapshot) {
         return new Topics(
@@ -133,11 +128,6 @@ public record Topics(
 
     static String drainingName(long topicId) {
         return DRAINING + topicId;
-    }
-
-    /** Whether a topic has no setting but its partitioner, and therefore no limit. */
-    public static boolean isPlain(TopicConfig config) {
-        return config.equals(TopicConfig.getDefaultInstance()) || config.equals(ONLY_PARTITIONER);
     }
 
     /** Whether the topic deletes records after its queue group has settled them. */

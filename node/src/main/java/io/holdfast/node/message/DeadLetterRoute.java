@@ -1,5 +1,6 @@
 package io.holdfast.node.message;
 
+import io.holdfast.v1.DeclaredQueue;
 import io.holdfast.v1.QueueDeclaration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +43,12 @@ public interface DeadLetterRoute {
         return queue != null && ActiveMqQueues.holdFor(queue)
                 ? ActiveMqQueues.sendDeadLetter(queue, message, cause, reason, route)
                 : route.apply(message);
+    }
+
+    /** The way around the exchanges, for a message that its queue has never had. */
+    interface Direct {
+        /** Stores it in the dead-letter topic of the queue. Does nothing for a logged queue that was deleted. */
+        CompletableFuture<Void> store(DeclaredQueue queue, BrokerMessage message, String reason);
     }
 
     /** What the attempts for one letter have achieved, so that a further one gives no queue a second copy. In memory only. */

@@ -10,6 +10,9 @@ import java.util.concurrent.CompletableFuture;
  * ends. Any thread.
  */
 public interface HeldMessage {
+    /** The longest delay that a consumer can name. JetStream has no limit, and no way to refuse a {@code nak}. */
+    long DELAY_MS_MAX = Duration.ofDays(366_000).toMillis();
+
     BrokerMessage message();
 
     /** Before {@link #takeRecord} and {@link #passedOn}. */

@@ -4,6 +4,7 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.message.BrokerMessage;
+import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.message.MessageRecords;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.record.LogRecord;
@@ -19,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * Stores messages in the dead-letter topics of declared queues, at least once. No queue group has these messages, so they cannot be redriven.
  * Any thread; it does not block.
  */
-public final class DirectLetters {
+final class DirectLetters implements DeadLetterRoute.Direct {
     private final NodeContext node;
     private final DeadLetterWriter writer;
 
@@ -28,7 +29,7 @@ public final class DirectLetters {
         this.writer = writer;
     }
 
-    /** Does nothing for a logged queue that was deleted. */
+    @Override
     public CompletableFuture<Void> store(DeclaredQueue queue, BrokerMessage message, String reason) {
         String name = queue.getDeclaration().getName();
         if (queue.hasTemporary()) {

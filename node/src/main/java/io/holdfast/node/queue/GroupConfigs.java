@@ -7,6 +7,7 @@ import io.holdfast.consensus.filter.HeaderFilter;
 import io.holdfast.consensus.queue.QueuePolicy;
 import io.holdfast.node.admin.StreamSettings;
 import io.holdfast.node.admin.TopicSettings;
+import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.request.Bounds;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.record.DeadLetterTopics;
@@ -26,8 +27,6 @@ public final class GroupConfigs {
     static final long LEASE_MS_MAX = 12 * 3_600_000L;
     private static final long LEASE_TOTAL_MS_MAX = 30 * 24 * 3_600_000L;
     private static final long RETRY_DELAY_MS_MAX = 30 * 24 * 3_600_000L;
-    /** For a delay that a consumer names. JetStream has no limit, and no way to refuse a {@code nak}. */
-    public static final long GIVEN_DELAY_MS_MAX = 1000 * TopicSettings.SECONDS_MAX;
     /** With the default delays, a record is retried for 8 minutes. */
     private static final int FAILURES_MAX_DEFAULT = 10;
 
@@ -108,7 +107,8 @@ public final class GroupConfigs {
             throw Refusal.invalid("exclude no partition: a stream_consumer has only one");
         }
         number("the number of expiry_delays", consumer.getExpiryDelaysCount(), 0, EXPIRY_DELAYS_MAX);
-        consumer.getExpiryDelaysList().forEach(delay -> Bounds.millis("expiry_delays", delay, 0, GIVEN_DELAY_MS_MAX));
+        consumer.getExpiryDelaysList()
+                .forEach(delay -> Bounds.millis("expiry_delays", delay, 0, HeldMessage.DELAY_MS_MAX));
         Bounds.millis("idle_max", consumer.getIdleMax(), 0, 1000 * TopicSettings.SECONDS_MAX);
         StreamSettings.checkJson(consumer.getJetstreamJsonBytes());
         if (full.getSubjectsCount() == 0) {

@@ -19,7 +19,6 @@ import io.holdfast.node.request.Forwarder;
 import io.holdfast.node.request.Headers;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.Page;
-import io.holdfast.node.request.PushSecrets;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.CreateQueueGroupRequest;
 import io.holdfast.v1.CreateQueueGroupResponse;
@@ -181,7 +180,7 @@ public final class QueueGroupOperations {
     }
 
     private QueueGroup shown(RequestContext context, GroupRow group) {
-        return named(PushSecrets.shown(access, context.principal(), group));
+        return named(access.shown(context.principal(), group));
     }
 
     private QueueGroup named(GroupRow group) {

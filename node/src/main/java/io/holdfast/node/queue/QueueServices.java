@@ -73,7 +73,7 @@ public final class QueueServices implements AutoCloseable {
         return local;
     }
 
-    public DirectLetters directLetters() {
+    public DeadLetterRoute.Direct directLetters() {
         return directLetters;
     }
 

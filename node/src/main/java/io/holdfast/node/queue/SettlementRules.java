@@ -1,6 +1,7 @@
 package io.holdfast.node.queue;
 
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.message.HeldMessage;
 import io.holdfast.node.request.Bounds;
 import io.holdfast.v1.Outcome;
 import io.holdfast.v1.SettleRequest;
@@ -22,7 +23,7 @@ final class SettlementRules {
                     "delay",
                     settlement.getDelay(),
                     extend ? GroupConfigs.LEASE_MS_MIN : 0,
-                    extend ? GroupConfigs.LEASE_MS_MAX : GroupConfigs.GIVEN_DELAY_MS_MAX);
+                    extend ? GroupConfigs.LEASE_MS_MAX : HeldMessage.DELAY_MS_MAX);
         }
     }
 

@@ -5,6 +5,7 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicUse;
 import io.holdfast.consensus.metadata.Users;
+import io.holdfast.internal.v1.GroupRow;
 import io.holdfast.internal.v1.UserRow;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.record.WallClock;
@@ -198,6 +199,11 @@ public final class AccessControl {
     /** Whether a list may show a resource. */
     public boolean maySee(Principal principal, ResourceType type, String name) {
         return may(principal, new Need(Action.ACTION_DESCRIBE, type, name));
+    }
+
+    /** The group as this caller may see it: see {@link PushSecrets}. */
+    public GroupRow shown(Principal principal, GroupRow group) {
+        return PushSecrets.shown(this, principal, group);
     }
 
     /** Whether a list may show what a group does in a topic. Groups of different topics and users can have the same name. */

@@ -12,8 +12,7 @@ public final class PushSecrets {
 
     private PushSecrets() {}
 
-    /** The group as the caller may see it. */
-    public static GroupRow shown(AccessControl access, Principal caller, GroupRow group) {
+    static GroupRow shown(AccessControl access, Principal caller, GroupRow group) {
         if (!group.getConfig().hasPush() || mayChange(access, caller, group)) {
             return group;
         }

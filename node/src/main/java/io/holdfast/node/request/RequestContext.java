@@ -7,6 +7,7 @@ import io.holdfast.node.response.ReadAllowance;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -122,6 +123,11 @@ public record RequestContext(
     /** Where operators see the sender and its consumers. */
     public ClientConnection client() {
         return origin.client;
+    }
+
+    /** See {@link ClientConnection#headerBytesMax}. */
+    public OptionalInt headerBytesMax() {
+        return client().headerBytesMax();
     }
 
     public Principal principal() {

@@ -9,7 +9,6 @@ import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.Projects;
 import io.holdfast.consensus.metadata.TopicRole;
 import io.holdfast.consensus.metadata.TopicUse;
-import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.ConsumerGroupPositions;
@@ -78,7 +77,7 @@ public final class Retention implements AutoCloseable {
         boolean includesHibernated = round++ % ROUNDS_PER_HIBERNATED_CHECK == 0;
         Map<Long, TopicRow> topics = new HashMap<>();
         state.image().topics().values().stream()
-                .filter(topic -> !Topics.isPlain(topic.getConfig()))
+                .filter(topic -> !MetadataImage.isPlain(topic))
                 .filter(topic -> TopicRole.permits(topic, TopicUse.EXPIRE))
                 .forEach(topic -> topics.put(topic.getTopicId(), topic));
         List<Candidate> candidates = new ArrayList<>();

@@ -21,7 +21,6 @@ import io.holdfast.node.log.StreamReads;
 import io.holdfast.node.queue.IdleQueueGroups;
 import io.holdfast.node.queue.QueueGroupOperations;
 import io.holdfast.node.request.NodeContext;
-import io.holdfast.node.request.PushSecrets;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.request.SubjectNames;
 import io.holdfast.storage.log.OffsetRange;
@@ -272,7 +271,7 @@ final class StreamOperations {
                     .streamProgress(group)
                     .describe()
                     .setHeader(node.headers().header())
-                    .setGroup(QueueGroupOperations.toApi(PushSecrets.shown(node.access(), context.principal(), group)))
+                    .setGroup(QueueGroupOperations.toApi(node.access().shown(context.principal(), group)))
                     .setWaiting(idle.waiting(group))
                     .build());
         });

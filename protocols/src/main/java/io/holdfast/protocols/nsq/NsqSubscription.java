@@ -11,7 +11,6 @@ import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.node.message.MessageReceiver;
 import io.holdfast.node.message.QueueConsumer;
 import io.holdfast.node.message.UnsentMessages;
-import io.holdfast.node.queue.GroupConfigs;
 import io.holdfast.node.request.Errors;
 import io.holdfast.record.DeclaredNames;
 import io.holdfast.v1.ErrorReason;
@@ -134,7 +133,7 @@ final class NsqSubscription implements MessageReceiver {
                 finished++;
             }
             case "REQ" -> {
-                message.held.retryAfter(Duration.ofMillis(command.number(2, GroupConfigs.GIVEN_DELAY_MS_MAX)));
+                message.held.retryAfter(Duration.ofMillis(command.number(2, HeldMessage.DELAY_MS_MAX)));
                 requeued++;
                 gateway.topics.activity().add(NsqActivity.Kind.REQUEUES, groupId, 1);
             }

@@ -5,7 +5,7 @@ import com.google.pubsub.v1.StreamingPullResponse.ModifyAckDeadlineConfirmation;
 import com.google.rpc.ErrorInfo;
 import io.grpc.Status.Code;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.connection.ClientConnection;
+import io.holdfast.node.request.RequestContext;
 import io.holdfast.protocols.pubsub.resource.PubSubErrors;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.SettleResult;
@@ -74,14 +74,14 @@ final class AckResults {
      *
      * @param mayRepeatAll false for deadlines. A client that repeats a whole request would extend them without end
      */
-    void checkExactlyOnce(ClientConnection client, boolean mayRepeatAll) {
+    void checkExactlyOnce(RequestContext call, boolean mayRepeatAll) {
         Map<String, String> failures = new HashMap<>();
         invalid.forEach(id -> failures.put(id, PERMANENT));
         toRepeat.forEach(id -> failures.put(id, TRANSIENT));
         if (failures.isEmpty()) {
             return;
         }
-        boolean fits = fits(failures, client);
+        boolean fits = fits(failures, call);
         // After UNAVAILABLE, Java's client would repeat the call for a minute before it reads the list.
         Code ofInvalid = !done.isEmpty() && (fits || mayRepeatAll) ? Code.ABORTED : Code.INVALID_ARGUMENT;
         Code code = toRepeat.isEmpty() ? ofInvalid : Code.UNAVAILABLE;
@@ -93,8 +93,8 @@ final class AckResults {
     }
 
     /** The list travels in a header, in base64. */
-    private static boolean fits(Map<String, String> failures, ClientConnection client) {
-        int headerBytes = Math.min(client.headerBytesMax().orElse(HEADER_BYTES_USUAL), HEADER_BYTES_MAX);
+    private static boolean fits(Map<String, String> failures, RequestContext call) {
+        int headerBytes = Math.min(call.headerBytesMax().orElse(HEADER_BYTES_USUAL), HEADER_BYTES_MAX);
         return ErrorInfo.newBuilder().putAllMetadata(failures).build().getSerializedSize()
                 <= (headerBytes - STATUS_BYTES) / 4 * 3;
     }

@@ -89,7 +89,7 @@ public final class PullCalls {
                 .thenCompose(subscription -> acks.settle(gateway.operations(), context, subscription)
                         .thenAccept(
                                 subscription.entry().getExactlyOnce()
-                                        ? results -> results.checkExactlyOnce(context.client(), mayRepeatAll)
+                                        ? results -> results.checkExactlyOnce(context, mayRepeatAll)
                                         : AckResults::checkAtLeastOnce))
                 .thenApply(ok -> Empty.getDefaultInstance());
     }

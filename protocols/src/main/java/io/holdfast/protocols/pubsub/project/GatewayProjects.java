@@ -9,7 +9,6 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Need;
 import io.holdfast.node.request.NodeContext;
-import io.holdfast.node.request.PushSecrets;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.record.ProjectNames;
 import io.holdfast.v1.Action;
@@ -128,7 +127,7 @@ public final class GatewayProjects {
     }
 
     private ProjectSubscription shown(RequestContext context, MetadataImage image, GroupRow row, String project) {
-        return view(image, PushSecrets.shown(access, context.principal(), row), project);
+        return view(image, access.shown(context.principal(), row), project);
     }
 
     private boolean maySee(RequestContext context, GroupRow group) {

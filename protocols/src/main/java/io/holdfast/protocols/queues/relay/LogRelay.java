@@ -7,7 +7,7 @@ import io.holdfast.internal.v1.AwaitRelayRequest;
 import io.holdfast.internal.v1.AwaitRelayResponse;
 import io.holdfast.internal.v1.RelayServiceGrpc;
 import io.holdfast.node.log.AppendValidator;
-import io.holdfast.node.queue.DirectLetters;
+import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RepeatedTask;
@@ -34,11 +34,11 @@ final class LogRelay implements AutoCloseable {
     private final NodeContext node;
     private final RelayRoutes routes;
     private final AppendValidator appends;
-    private final DirectLetters letters;
+    private final DeadLetterRoute.Direct letters;
     private final Map<PartitionReplica, PartitionRelay> relays = new ConcurrentHashMap<>();
     private final List<RepeatedTask> rounds;
 
-    LogRelay(BrokerContext parts, RelayRoutes routes, AppendValidator appends, DirectLetters letters) {
+    LogRelay(BrokerContext parts, RelayRoutes routes, AppendValidator appends, DeadLetterRoute.Direct letters) {
         this.parts = parts;
         this.routes = routes;
         this.appends = appends;

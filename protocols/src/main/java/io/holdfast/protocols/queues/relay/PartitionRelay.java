@@ -7,7 +7,7 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.relay.RelayRange;
 import io.holdfast.consensus.relay.ReplicaRelay;
 import io.holdfast.internal.v1.RelayProgress;
-import io.holdfast.node.queue.DirectLetters;
+import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.request.Errors;
 import io.holdfast.protocols.queues.channel.BrokerContext;
 import java.time.Duration;
@@ -45,7 +45,7 @@ final class PartitionRelay {
 
     private final BrokerContext parts;
     private final RelayRoutes routes;
-    private final DirectLetters letters;
+    private final DeadLetterRoute.Direct letters;
     private final PartitionReplica replica;
     private final long term;
     private final long generation;
@@ -85,7 +85,7 @@ final class PartitionRelay {
         }
     }
 
-    PartitionRelay(BrokerContext parts, RelayRoutes routes, DirectLetters letters, PartitionReplica replica) {
+    PartitionRelay(BrokerContext parts, RelayRoutes routes, DeadLetterRoute.Direct letters, PartitionReplica replica) {
         this.parts = parts;
         this.routes = routes;
         this.letters = letters;

@@ -10,7 +10,7 @@ import io.holdfast.consensus.relay.RelayRange;
 import io.holdfast.internal.v1.RelayTerms;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.message.BrokerMessage;
-import io.holdfast.node.queue.DirectLetters;
+import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.subject.live.LiveMessage;
 import io.holdfast.node.subject.router.ReplicaRecords;
 import io.holdfast.node.task.FutureSequencer;
@@ -52,7 +52,7 @@ final class RelayPass {
 
     private final BrokerContext parts;
     private final RelayRoutes routes;
-    private final DirectLetters letters;
+    private final DeadLetterRoute.Direct letters;
     private final PartitionReplica replica;
     /** By {@link #queueOf}. */
     private final LongPredicate isWanted;
@@ -103,7 +103,7 @@ final class RelayPass {
     RelayPass(
             BrokerContext parts,
             RelayRoutes routes,
-            DirectLetters letters,
+            DeadLetterRoute.Direct letters,
             PartitionReplica replica,
             LongPredicate isWanted,
             int recordsMax) {

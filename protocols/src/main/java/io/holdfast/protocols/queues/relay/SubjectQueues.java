@@ -5,7 +5,7 @@ import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.node.config.NodeConfig.Limits;
 import io.holdfast.node.log.AppendValidator;
-import io.holdfast.node.queue.DirectLetters;
+import io.holdfast.node.message.DeadLetterRoute;
 import io.holdfast.node.request.NodeContext;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.node.subject.live.LiveMessage;
@@ -27,7 +27,7 @@ public final class SubjectQueues implements BoundQueues, AutoCloseable {
     private final SubjectRoutes routes;
     private final LogRelay relay;
 
-    private SubjectQueues(BrokerContext parts, AppendValidator appends, DirectLetters letters) {
+    private SubjectQueues(BrokerContext parts, AppendValidator appends, DeadLetterRoute.Direct letters) {
         this.parts = parts;
         NodeContext node = parts.node();
         routes = new SubjectRoutes(node.state(), parts.copies(), node.access().isEnforced());
@@ -35,7 +35,7 @@ public final class SubjectQueues implements BoundQueues, AutoCloseable {
     }
 
     /** Starts the relay, and connects the router of subjects with the bound queues. */
-    public static SubjectQueues serve(BrokerContext parts, AppendValidator appends, DirectLetters letters) {
+    public static SubjectQueues serve(BrokerContext parts, AppendValidator appends, DeadLetterRoute.Direct letters) {
         SubjectQueues queues = new SubjectQueues(parts, appends, letters);
         parts.router().serve(queues);
         return queues;

@@ -9,8 +9,8 @@ import io.holdfast.node.gateway.OpenConnections;
 import io.holdfast.node.gateway.WebSocketBinding;
 import io.holdfast.node.message.BrokerSession;
 import io.holdfast.node.message.ContentMemory;
-import io.holdfast.protocols.queues.channel.Broker;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** Serves clients that speak STOMP, on its own port and over WebSocket. */
 public final class StompGateway implements CommandGateway {
@@ -34,12 +34,12 @@ public final class StompGateway implements CommandGateway {
             GatewayMetrics metrics,
             boolean servesJms) {}
 
-    public StompGateway(GatewayContext gateway, Broker broker, ContentMemory memory) {
+    /** @param hasOnlyRoot whether {@code /} is the only namespace */
+    public StompGateway(
+            GatewayContext gateway, BrokerSession.Opener broker, BooleanSupplier hasOnlyRoot, ContentMemory memory) {
         this(new Shared(
                 broker,
-                ClusterHosts.of(
-                        gateway.config(),
-                        () -> broker.parts().topology().view().all().size() == 1),
+                ClusterHosts.of(gateway.config(), hasOnlyRoot),
                 gateway.config().limits().bodyBytesMax(),
                 memory,
                 gateway.newMetrics(Setting.LISTEN_STOMP_PORT.gateway()),

@@ -4,7 +4,6 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.metadata.SubjectHomes;
-import io.holdfast.consensus.metadata.Topics;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.DeliveryNodeServiceGrpc;
@@ -122,7 +121,7 @@ public final class SessionRetention implements SessionNeeds, AutoCloseable {
             PartitionReplica replica = overdue.replica;
             TopicRow topic = node.state().image().topic(partition.topicId());
             if (topic == null
-                    || Topics.isPlain(topic.getConfig())
+                    || MetadataImage.isPlain(topic)
                     || node.state().replica(partition) != replica
                     || !node.state().leads(replica)
                     || overdue.dueOffset <= replica.log().localStart()) {
