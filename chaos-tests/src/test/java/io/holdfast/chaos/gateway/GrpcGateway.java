@@ -173,6 +173,7 @@ final class GrpcGateway implements SubjectGateway {
                 UpdateTopicRequest.newBuilder()
                         .setName(topic)
                         .setConfig(config)
+                        .setMoveKeys(true) // as the admin calls of the other protocols
                         .setUpdateMask(FieldMask.newBuilder().addPaths(field))
                         .build());
     }

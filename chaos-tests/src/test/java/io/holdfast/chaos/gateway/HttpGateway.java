@@ -96,7 +96,7 @@ final class HttpGateway implements SubjectGateway {
 
     @Override
     public void growTopic(String topic, int partitions) {
-        call("PATCH", "topics/" + topic, "{'partitions':%s}".formatted(partitions));
+        call("PATCH", "topics/" + topic + "?moveKeys=true", "{'partitions':%s}".formatted(partitions));
     }
 
     @Override
