@@ -4,7 +4,8 @@ import os
 import signal
 import sys
 import threading
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from importlib import import_module
 from time import monotonic, sleep
 from typing import NoReturn
@@ -21,8 +22,13 @@ _real_exit = os._exit
 class _Sigterm:
     """The handler for a program that has none. It flushes, and then lets the signal end the process."""
 
-    _has_begun = False
-    _pipe: tuple[int, int] | None = None
+    def __init__(self) -> None:
+        self._reset()
+
+    def _reset(self) -> None:
+        self._has_begun = self._is_watching = False
+        self._pipe: tuple[int, int] | None = None
+        self._lock, self._senders = threading.Lock(), 0
 
     def install(self) -> None:
         # The first process of a container ignores SIGTERM by default.
@@ -30,7 +36,7 @@ class _Sigterm:
             with suppress(ValueError):  # only the main thread can do it
                 signal.signal(signal.SIGTERM, self)
                 if not self._pipe and not has_greenlets():
-                    self._watch()
+                    self._open_pipe()
 
     def __call__(self, number: int, frame: object) -> None:
         if self._is_due():  # a later handler may call the one that it has replaced
@@ -50,21 +56,41 @@ class _Sigterm:
             signal.signal(signal.SIGTERM, signal.SIG_DFL)
             signal.raise_signal(signal.SIGTERM)
 
-    def _watch(self) -> None:
-        """Python misses a signal that arrives just before the main thread blocks. So a thread repeats the signal."""
-        self._pipe = source, target = os.pipe()
+    def _open_pipe(self) -> None:
+        self._pipe = _, target = os.pipe()
         os.set_blocking(target, False)
         if (earlier := signal.set_wakeup_fd(target, warn_on_full_buffer=False)) != -1:
             signal.set_wakeup_fd(earlier)  # of an event loop, which wakes the main thread itself
-        else:
-            start_thread("sigterm", self._repeat, source, threading.get_ident())
 
-    def _repeat(self, source: int, main: int) -> None:
+    @contextmanager
+    def watched(self) -> Iterator[None]:
+        """Python can miss a signal just before its main thread blocks. While senders run, a thread repeats it."""
+        if not (pipe := self._pipe):
+            yield
+            return
+        with self._lock:
+            self._senders += 1
+            if not self._is_watching:
+                self._is_watching = True
+                start_thread("sigterm", self._repeat, pipe[0])
+        try:
+            yield
+        finally:
+            with self._lock:
+                self._senders -= 1
+            with suppress(BlockingIOError):
+                os.write(pipe[1], b"\0")  # wakes that thread
+
+    def _repeat(self, source: int) -> None:
         while numbers := os.read(source, 100):
             if signal.SIGTERM in numbers and self._is_due():
                 sleep(0.1)
-                if self._is_due():
+                if self._is_due() and (main := threading.main_thread().ident):
                     signal.pthread_kill(main, signal.SIGTERM)
+            with self._lock:
+                if not self._senders:
+                    self._is_watching = False
+                    return
 
     def after_fork(self) -> None:
         """The child has no buffered records. It installs the handler again when it sends."""
@@ -75,7 +101,7 @@ class _Sigterm:
                 signal.set_wakeup_fd(earlier)
             for end in self._pipe:
                 os.close(end)
-        self._pipe, self._has_begun = None, False
+        self._reset()
 
 
 sigterm = _Sigterm()

@@ -157,6 +157,7 @@ class Sender(Part):
             self._is_closing = True
             self._monitor.notify_all()
 
+    @sigterm.watched()
     def _run(self, link: Link) -> None:
         while link is self._link:
             with self._monitor:
