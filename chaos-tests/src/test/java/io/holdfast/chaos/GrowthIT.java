@@ -62,6 +62,10 @@ class GrowthIT extends HealthyCluster {
     }
 
     private static void create(String topic, int partitions) {
+        create(client, topic, partitions);
+    }
+
+    private static void create(HoldfastClient client, String topic, int partitions) {
         client.topics()
                 .create(
                         topic,
@@ -179,7 +183,7 @@ class GrowthIT extends HealthyCluster {
     }
 
     private static void growAndKill(EmbeddedCluster cluster, HoldfastClient client) throws Exception {
-        create("grows", 2);
+        create(client, "grows", 2);
         Seen live = new Seen();
         int sent;
         try (Reader reader =
