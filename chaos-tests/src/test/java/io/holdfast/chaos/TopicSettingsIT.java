@@ -1,5 +1,6 @@
 package io.holdfast.chaos;
 
+import io.holdfast.client.Transaction;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -126,6 +127,26 @@ class TopicSettingsIT {
                         .isEqualTo(Utils.toPositive(Utils.murmur2(key)) % 5);
             }
             client.topics().delete("placed");
+        }
+    }
+
+    @Test
+    void shouldKeepTheKeysOfRecordsThatNoReaderSeesYet() {
+        try (HoldfastClient client = HoldfastClient.connect(HOLDFAST.address());
+                Producer producer = client.newProducer();
+                Producer transactional = client.newTransactionalProducer("undecided")) {
+            List<String> topics = List.of("undecided", "prepared");
+            topics.forEach(topic -> run(0, "topic", "create", topic));
+            try (Transaction open = transactional.beginTransaction()) {
+                open.send(ProducerRecord.of("undecided", new byte[1], new byte[1])).join();
+                producer.prepare("shop", ProducerRecord.of("prepared", new byte[1], new byte[1]).withMessageId("1")).join();
+
+                for (String topic : topics) {
+                    assertThatThrownBy(() -> client.topics().update(topic, config -> config.partitions(2)), topic)
+                            .hasMessageContaining("--move-keys");
+                }
+            }
+            topics.forEach(client.topics()::delete);
         }
     }
 

@@ -102,6 +102,7 @@ final class NodeServices {
                 new AdminServices(
                         node,
                         log,
+                        operations::call,
                         groups.metadata.replica,
                         base.channels,
                         base.disk,

@@ -1,5 +1,6 @@
 package io.holdfast.node.admin;
 
+import io.holdfast.node.request.ApiCalls;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.peer.NodeChannels;
@@ -14,12 +15,13 @@ public final class AdminServices implements AutoCloseable {
     public AdminServices(
             NodeContext node,
             LogServices log,
+            ApiCalls api,
             MetadataReplica metadata,
             NodeChannels channels,
             DiskFacts disk,
             Function<String, CompletableFuture<?>> afterDeletion) {
         engine = new EngineWatch(node, disk);
-        node.api().add(new TopicOperations(node, log, afterDeletion).service());
+        node.api().add(new TopicOperations(node, log, api, afterDeletion).service());
         node.api().add(new RouteOperations(node).service());
         node.api().add(new ClusterOperations(node, metadata, channels, disk, engine, log.holders()).service());
     }

@@ -1,5 +1,6 @@
 package io.holdfast.node.admin;
 
+import io.holdfast.node.request.ApiCalls;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.memory.StateMemory;
@@ -77,7 +78,7 @@ public final class TopicOperations {
     /** Removes what other services keep for a topic. */
     private final Function<String, CompletableFuture<?>> afterDeletion;
 
-    TopicOperations(NodeContext node, LogServices log, Function<String, CompletableFuture<?>> afterDeletion) {
+    TopicOperations(NodeContext node, LogServices log, ApiCalls api, Function<String, CompletableFuture<?>> afterDeletion) {
         this.afterDeletion = afterDeletion;
         this.state = node.state();
         this.metadata = node.metadata();
@@ -89,7 +90,7 @@ public final class TopicOperations {
         this.timer = node.timer();
         this.limits = node.config().limits();
         this.memory = node.memory().state();
-        this.updates = new TopicUpdates(node, log);
+        this.updates = new TopicUpdates(node, new KeyMoves(node, log, api));
     }
 
     /** The operations, by method. */

@@ -47,16 +47,16 @@ final class TopicUpdates {
     private final Executor executor;
     private final Limits limits;
     private final StateMemory memory;
-    private final LogServices log;
+    private final KeyMoves keys;
 
-    TopicUpdates(NodeContext node, LogServices log) {
+    TopicUpdates(NodeContext node, KeyMoves keys) {
         this.state = node.state();
         this.metadata = node.metadata();
         this.access = node.access();
         this.executor = node.executor();
         this.limits = node.config().limits();
         this.memory = node.memory().state();
-        this.log = log;
+        this.keys = keys;
     }
 
     /** A request that has passed the checks, for the topic as it was read. */
@@ -89,7 +89,7 @@ final class TopicUpdates {
                                     new Change(image, topic, wanted(topic, request), command(image, topic, request));
                             return change.addedPartitions() == 0 || TopicKeys.hasRanges(topic) || request.getMoveKeys()
                                     ? CompletableFuture.completedFuture(change)
-                                    : checkIsUnused(context, topic).thenApply(ok -> change);
+                                    : keys.checkIsUnused(context, topic).thenApply(ok -> change);
                         },
                         executor);
     }
@@ -172,19 +172,6 @@ final class TopicUpdates {
             }
         }
         return MetadataCommand.newBuilder().setUpdateTopic(update).build();
-    }
-
-    /** Kafka's partitioner moves keys without a split, so no reader waits for their older records. */
-    private CompletableFuture<Void> checkIsUnused(RequestContext context, TopicRow topic) {
-        return log.ends(context, topic).thenAccept(ends -> {
-            if (ends.stream().anyMatch(end -> end > 0)) {
-                throw Refusal.invalid(
-                        "accept that keys move with --move-keys (move_keys in the API), or create a larger topic: '"
-                                + topic.getName()
-                                + "' has Kafka's partitioner, so most keys would leave their older records behind."
-                                + " They would lose their order, and compaction would keep their old values");
-            }
-        });
     }
 
     private CompletableFuture<MetadataReply> write(RequestContext context, Change change, UpdateTopicRequest request) {

@@ -266,7 +266,7 @@ public final class LogOperations {
     }
 
     /** The end offset of each partition of a topic. Retries while a partition has no leader, and fails if it still has none then. */
-    CompletableFuture<List<Long>> ends(RequestContext context, TopicRow topic) {
+    CompletableFuture<List<Long>> ends(RequestContext context, TopicRow topic, Isolation isolation) {
         RequestContext own = node.ownRequest().withDeadline(context.left());
         List<TopicPartition> partitions = IntStream.range(0, topic.getAssignmentsCount())
                 .mapToObj(partition -> MetadataImage.topicPartition(topic, partition))
@@ -280,6 +280,7 @@ public final class LogOperations {
                                         own,
                                         LookupOffsetsRequest.newBuilder()
                                                 .setAt(latest)
+                                                .setUncommitted(isolation == Isolation.UNCOMMITTED)
                                                 .addAllPartitions(some)
                                                 .build())
                                 .thenApply(LookupOffsetsResponse::getOffsetsList),

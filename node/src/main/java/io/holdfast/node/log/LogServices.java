@@ -96,7 +96,11 @@ public final class LogServices {
 
     /** The end offset of each partition of a topic. Fails if a partition has no leader, and gets none within the time of the request. */
     public CompletableFuture<List<Long>> ends(RequestContext context, TopicRow topic) {
-        return operations.ends(context, topic);
+        return ends(context, topic, Isolation.COMMITTED);
+    }
+
+    public CompletableFuture<List<Long>> ends(RequestContext context, TopicRow topic, Isolation isolation) {
+        return operations.ends(context, topic, isolation);
     }
 
     /** Refuses new records from now on, so that leadership can be transferred. */
