@@ -22,13 +22,21 @@ final class DataFolders {
     /** Objects on their way to the tier. A start deletes them. */
     static final String TIER = "tier";
 
+    /** Version 0.4 has left this file where a node had formed a cluster of its own in the place of a member of another one. */
+    static final String OTHER_CLUSTER = "other-cluster";
+
     /** The folders that writes wait for. */
     static final List<String> FLUSHED = List.of(RAFT, JOURNAL, PARTITIONS, STATE);
 
     private DataFolders() {}
 
-    /** @throws ConfigException if the state tables are new, but the rest of the directory is not */
+    /** @throws ConfigException if the state tables are new, but the rest of the directory is not; or if they are those of a wrong cluster */
     static void checkHaveOwner(Path data, NodeIdentity identity) throws IOException {
+        if (Files.exists(data.resolve(OTHER_CLUSTER))) {
+            throw new ConfigException("run 'holdfast node repair " + data + " --rejoin': this node has formed a cluster"
+                    + " of its own, but another cluster has a node with this id and address. The command sets aside the"
+                    + " records that this node acknowledged alone");
+        }
         if (identity.clusterId().isEmpty() && haveData(data)) {
             throw new ConfigException("run 'holdfast node repair " + data + "': the directory has data, but the state"
                     + " tables that belong to it are missing in " + data.resolve(STATE));

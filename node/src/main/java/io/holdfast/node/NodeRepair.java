@@ -228,6 +228,7 @@ public final class NodeRepair implements Closeable {
                 DataFolders.JOURNAL,
                 DataFolders.PARTITIONS));
         formatFiles(data).forEach(file -> names.add(file.getFileName().toString()));
+        names.add(DataFolders.OTHER_CLUSTER);
         setAside(names, aside);
         return aside;
     }

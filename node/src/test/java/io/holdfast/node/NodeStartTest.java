@@ -71,6 +71,21 @@ class NodeStartTest {
     }
 
     @Test
+    void shouldNotServeAClusterThatWasFoundToBeASecondOne() throws Exception {
+        start().close();
+        Files.writeString(config.dataDirectory().resolve("other-cluster"), "first\n");
+
+        assertThatThrownBy(() -> start().close())
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("--rejoin");
+
+        try (NodeRepair repair = NodeRepair.open(config.dataDirectory())) {
+            repair.carryOut(repair.plan(true));
+        }
+        start().close();
+    }
+
+    @Test
     void shouldGiveClientsItsAdvertisedAddress() throws Exception {
         try (Node node = start();
                 NodeChannels channels = new NodeChannels(null, () -> "")) {
