@@ -403,10 +403,12 @@ public final class BackupAdmin {
                 .setPartition(partition.partition())
                 .addAllRecords(records.stream().map(RecordMessages::toProto).toList())
                 .build();
-        for (PublishResult result : calls.once(LogServiceGrpc::newBlockingStub, service -> service.publish(request))
-                .getResultsList()) {
+        List<PublishResult> results = calls.once(LogServiceGrpc::newBlockingStub, service -> service.publish(request))
+                .getResultsList();
+        for (PublishResult result : results) {
             if (result.hasError()) {
-                throw GrpcErrors.of(result.getError());
+                HoldfastException refusal = GrpcErrors.of(result.getError());
+                throw results.stream().allMatch(PublishResult::hasError) ? refusal : refusal.afterFirstSteps();
             }
         }
     }

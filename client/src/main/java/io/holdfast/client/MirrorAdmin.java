@@ -279,6 +279,7 @@ public final class MirrorAdmin {
     public boolean copyOffsets(MirrorStatus target, ConsumerGroup group, List<BackupCut.Offset> offsets) {
         Iterator<BackupCut.Offset> rest = offsets.iterator();
         boolean hasOwn = false;
+        boolean hasCopied = false;
         do {
             CopyOffsetsRequest.Builder request = CopyOffsetsRequest.newBuilder()
                     .setEpoch(target.epoch())
@@ -295,7 +296,12 @@ public final class MirrorAdmin {
                                 .build()
                                 .getSerializedSize();
             }
-            hasOwn |= call(service -> service.copyOffsets(request.build())).getHasOwnOffsets();
+            try {
+                hasOwn |= call(service -> service.copyOffsets(request.build())).getHasOwnOffsets();
+            } catch (HoldfastException e) {
+                throw hasCopied ? e.afterFirstSteps() : e;
+            }
+            hasCopied = true;
         } while (rest.hasNext());
         return !hasOwn;
     }
