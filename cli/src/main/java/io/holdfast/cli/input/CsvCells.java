@@ -104,7 +104,6 @@ record CsvCells(@Nullable DecimalMark mark, char separator, Map<String, Boolean>
         }
         Optional<String> point = mark == DecimalMark.comma ? Optional.empty() : plain(WITH_POINT, text);
         Optional<String> comma = mark == DecimalMark.point ? Optional.empty() : plain(WITH_COMMA, text);
-        learn(column, text, kinds);
         if (point.isPresent()
                 && comma.isPresent()
                 && !point.equals(comma)
