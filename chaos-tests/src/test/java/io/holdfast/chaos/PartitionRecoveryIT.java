@@ -133,10 +133,13 @@ class PartitionRecoveryIT {
         assertThat(client.cluster().recovery().plan(List.of(4), 0, false).partitions())
                 .as("node 5 may return")
                 .isEmpty();
-        assertThat(recover(1, "--lost", "4,5"))
-                .containsPattern("native/0 +node 3 +0 +2\\S+ +offsets from 1 +1000000001");
+        // Only Ratis takes a checkpoint at a stop. On the shared engine, the survivor has not applied its record again.
+        boolean isApplied = !"shared".equals(System.getenv("HOLDFAST_PARTITIONS_ENGINE"));
+        String end = isApplied ? "0 +2\\S+ +offsets from 1" : "- \\(at most 0\\) +- +offsets from 0";
+        assertThat(recover(1, "--lost", "4,5")).containsPattern("native/0 +node 3 +" + end + " +1000000001");
         assertThat(recover(0, "--lost", "4,5", "--plan", "-o", "json"))
-                .contains("\"topic\":\"native\",\"partition\":0,\"survivor\":3,\"last_offset\":0");
+                .contains("\"topic\":\"native\",\"partition\":0,\"survivor\":3,\"last_offset\":"
+                        + (isApplied ? "0" : "null") + ",\"last_offset_at_most\":0");
         client.cluster().recovery().start(client.cluster().recovery().plan(List.of(4, 5), 0, false));
         cluster.restart(3);
         await(
