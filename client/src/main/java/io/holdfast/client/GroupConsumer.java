@@ -53,7 +53,7 @@ public final class GroupConsumer implements AutoCloseable {
     private final TransactionInputs inputs;
     private final ScheduledFuture<?> aliveCheck;
     private final AtomicBoolean woken = new AtomicBoolean();
-    private @Nullable Chunk toRelease;
+    private List<Chunk> toRelease = List.of();
 
     GroupConsumer(
             GroupConsumerSettings settings,
@@ -114,10 +114,8 @@ public final class GroupConsumer implements AutoCloseable {
         assignment.readings().forEach(GroupReading::allProcessed);
         autoCommit.planIfDue(assignment.readings());
         while (true) {
-            if (toRelease != null) {
-                toRelease.from().used(toRelease);
-                toRelease = null;
-            }
+            toRelease.forEach(chunk -> chunk.from().used(chunk));
+            toRelease = List.of();
             autoCommit.commitIfStored(assignment::readings);
             assignment.align();
             HoldfastException failedResult = results.failure();
@@ -177,11 +175,13 @@ public final class GroupConsumer implements AutoCloseable {
             restart(from, arrival.failure());
             return List.of();
         }
-        toRelease = chunk;
+        toRelease = from.withFollowing(chunk);
         inputs.returning();
         results.returning(assignment.readings());
-        from.returned(chunk);
-        return chunk.records();
+        toRelease.forEach(from::returned);
+        return toRelease.size() == 1
+                ? chunk.records()
+                : toRelease.stream().flatMap(one -> one.records().stream()).toList();
     }
 
     /** Reports records that were deleted before they were read. Throws any other failure. */

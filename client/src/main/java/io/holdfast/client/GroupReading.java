@@ -3,7 +3,10 @@ package io.holdfast.client;
 import io.holdfast.client.grpc.CommonMessages;
 import io.holdfast.v1.Ownership;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.ScheduledExecutorService;
@@ -14,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class GroupReading {
     /** Position of a reading that starts at the earliest record. */
     static final long EARLIEST = -1;
+
+    /** A poll combines small chunks up to so many records. */
+    private static final int COMBINED_RECORDS_MAX = 100;
 
     private final TopicPartition partition;
     private final long epoch;
@@ -143,6 +149,29 @@ final class GroupReading {
     boolean isOwned(Map<TopicPartition, GroupMembership.Owned> owned) {
         GroupMembership.Owned mine = owned.get(partition);
         return mine != null && mine.epoch() == epoch;
+    }
+
+    /**
+     * The chunk, and the small ones that have arrived after it. A node sends each record at once, so a program that pays for each poll, as
+     * with a commit, could otherwise never catch up.
+     */
+    List<Chunk> withFollowing(Chunk first) {
+        List<Chunk> chunks = new ArrayList<>(List.of(first));
+        int records = first.records().size();
+        for (Iterator<Arrival> waiting = arrivals.queue.iterator();
+                records < COMBINED_RECORDS_MAX && waiting.hasNext(); ) {
+            Arrival next = waiting.next();
+            if (next.from == this) {
+                Chunk chunk = next.chunk;
+                if (chunk == null || records + chunk.records().size() > COMBINED_RECORDS_MAX) {
+                    break;
+                }
+                records += chunk.records().size();
+                chunks.add(chunk);
+                waiting.remove();
+            }
+        }
+        return chunks;
     }
 
     /** Keeps records until {@link #releaseHeld}. */

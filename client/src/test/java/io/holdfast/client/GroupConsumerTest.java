@@ -9,6 +9,9 @@ import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
 import io.grpc.protobuf.StatusProto;
+import io.holdfast.record.Compression;
+import io.holdfast.record.LogRecord;
+import io.holdfast.record.RecordBatchBuilder;
 import io.holdfast.v1.HeartbeatResponse;
 import io.holdfast.v1.ReadResponse;
 import io.holdfast.v1.ReadStreamResponse;
@@ -16,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class GroupConsumerTest {
@@ -97,6 +101,48 @@ class GroupConsumerTest {
                         .putMetadata("log_start_offset", Long.toString(offset))
                         .build()))
                 .build());
+    }
+
+    @Test
+    void shouldCatchUpWithRecordsThatArriveOneByOne() throws Exception {
+        int count = 500;
+        try (ScriptedNode node = new ScriptedNode();
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            node.heartbeat = (request, to) -> {
+                to.onNext(node.assignment());
+                to.onCompleted();
+            };
+            node.read = (request, to) -> {
+                for (long offset = 0; request.hasOpen() && offset < count; offset++) {
+                    to.onNext(ReadStreamResponse.newBuilder()
+                            .setResponse(recordAt(offset))
+                            .build());
+                }
+            };
+            List<Long> offsets = new ArrayList<>();
+            List<Integer> sizes = new ArrayList<>();
+            try (GroupConsumer consumer = client.newGroupConsumer(GroupConsumerSettings.of("g", "t"))) {
+                while (offsets.size() < count) {
+                    List<ReceivedRecord> records = consumer.poll(Duration.ofSeconds(20));
+                    assertThat(records).isNotEmpty();
+                    records.forEach(record -> offsets.add(record.offset()));
+                    sizes.add(records.size());
+                    consumer.commit();
+                }
+            }
+            assertThat(offsets).isEqualTo(LongStream.range(0, count).boxed().toList());
+            assertThat(sizes).hasSizeLessThan(count).allMatch(size -> size <= 100);
+        }
+    }
+
+    private static ReadResponse recordAt(long offset) {
+        RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
+        batch.add(new LogRecord(0, null, new byte[1], List.of()));
+        return ReadResponse.newBuilder()
+                .setBatches(ByteString.copyFrom(batch.build().putLong(0, offset)))
+                .addBatchAppendTimesMs(0)
+                .setNextOffset(offset + 1)
+                .build();
     }
 
     /** Its heartbeats keep the partition: no other member would read it. */
