@@ -96,15 +96,20 @@ public final class QueueLeases {
         }
         List<Delivery> deliveries = plenty ? pollOneLeader(request.build()) : List.of();
         if (deliveries.isEmpty()) {
-            long waitMs = Timeouts.limited(wait).toMillis();
-            request.setWait(Durations.fromMillis(waitMs));
-            deliveries = calls.call(false, null, channel -> poll(channel, request.build(), waitMs + ANSWER_MS));
+            deliveries = calls.waiting()
+                    .run(Timeouts.limited(wait), left -> pollAll(request, left.toMillis()))
+                    .orElse(List.of());
         }
         plenty = !deliveries.isEmpty() && deliveries.size() >= recordsMax;
         List<Leased> all = deliveries.stream().map(this::leased).toList();
         SendLedger.Input input = ledger.receive();
         all.forEach(leased -> inputs.put(leased.lease(), input));
         return all;
+    }
+
+    private List<Delivery> pollAll(PollRequest.Builder request, long waitMs) {
+        request.setWait(Durations.fromMillis(waitMs));
+        return calls.call(false, null, channel -> poll(channel, request.build(), waitMs + ANSWER_MS));
     }
 
     private List<Delivery> pollOneLeader(PollRequest request) {

@@ -145,8 +145,18 @@ public final class Subjects {
         if (message.replyTo() != null) {
             throw new IllegalArgumentException("remove replyTo from the request: the node chooses that subject");
         }
+        Record record = checked(message);
+        return calls.waiting()
+                .run(timeout, left -> request(record, left))
+                .orElseThrow(() -> HoldfastException.notApplied(
+                        ErrorReason.DEADLINE_EXPIRED,
+                        "look at the responders: " + WaitingCalls.CALLS_MAX
+                                + " earlier calls of this client still wait, so the request was not sent"));
+    }
+
+    private ReceivedMessage request(Record record, Duration timeout) {
         RequestReplyRequest request = RequestReplyRequest.newBuilder()
-                .setRecord(checked(message))
+                .setRecord(record)
                 .setWait(CommonMessages.toProto(timeout))
                 .build();
         Record reply = calls.call(false, null, channel -> {

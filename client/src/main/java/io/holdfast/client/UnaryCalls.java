@@ -30,6 +30,8 @@ final class UnaryCalls {
     /** Index of the node to ask first. */
     private final AtomicInteger preferred = new AtomicInteger();
 
+    private final WaitingCalls waiting = new WaitingCalls();
+
     UnaryCalls(Connections connections, Duration timeout) {
         this.connections = connections;
         this.timeout = timeout;
@@ -126,6 +128,10 @@ final class UnaryCalls {
                 pause(maybeDone);
             }
         }
+    }
+
+    WaitingCalls waiting() {
+        return waiting;
     }
 
     boolean areEncrypted() {

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.stub.StreamObserver;
 import io.holdfast.client.ScriptedSubjects.Call;
 import io.holdfast.client.grpc.SubjectMessages;
 import io.holdfast.v1.MessageResult;
@@ -14,13 +15,20 @@ import io.holdfast.v1.MissedRecords;
 import io.holdfast.v1.PublishMessagesRequest;
 import io.holdfast.v1.PublishMessagesResponse;
 import io.holdfast.v1.Record;
+import io.holdfast.v1.RequestReplyResponse;
 import io.holdfast.v1.StoredAt;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +70,38 @@ class SubjectsTest {
     void close() {
         client.close();
         node.close();
+    }
+
+    @Test
+    void shouldLeaveRoomOnTheConnectionWhileRequestsWait() throws Exception {
+        int places = 800;
+        BlockingQueue<StreamObserver<RequestReplyResponse>> waiting = new LinkedBlockingQueue<>();
+        node.subjects.request = waiting::add;
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<ReceivedMessage>> replies = Stream.generate(
+                            () -> threads.submit(() -> subjects.request(Message.of("a", "x"), PATIENCE)))
+                    .limit(places + 1)
+                    .toList();
+            List<StreamObserver<RequestReplyResponse>> arrived = new ArrayList<>();
+            while (arrived.size() < places) {
+                arrived.add(next(waiting));
+            }
+
+            assertThatThrownBy(() -> subjects.request(Message.of("a", "x"), Duration.ofMillis(1)))
+                    .isInstanceOfSatisfying(
+                            HoldfastException.class,
+                            late -> assertThat(late.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED));
+            assertThat(waiting).isEmpty();
+
+            for (int i = 0; i <= places; i++) {
+                StreamObserver<RequestReplyResponse> to = i < places ? arrived.get(i) : next(waiting);
+                to.onNext(RequestReplyResponse.getDefaultInstance());
+                to.onCompleted();
+            }
+            for (Future<ReceivedMessage> reply : replies) {
+                assertThat(reply.get()).isNotNull();
+            }
+        }
     }
 
     @Test
