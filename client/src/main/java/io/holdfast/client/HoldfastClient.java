@@ -268,8 +268,13 @@ public final class HoldfastClient implements AutoCloseable {
         return consumer;
     }
 
-    /** Creates a member of a queue group that runs a handler for each record, on this many threads. */
+    /**
+     * Creates a member of a queue group that runs a handler for each record, on this many threads. Wait for it with {@link QueueWorker#join}.
+     *
+     * @throws HoldfastException if a node says that the topic does not exist, or that the client may not see it
+     */
     public QueueWorker newQueueWorker(QueueSettings settings, int threads, QueueWorker.Handler handler) {
+        checkExists(settings.topic());
         return worker(settings, threads, QueueWorker.accepting(handler));
     }
 
@@ -278,13 +283,14 @@ public final class HoldfastClient implements AutoCloseable {
      * accepts the record. Each thread has a producer whose transactional id is that of the settings, followed by {@code -0}, {@code -1} and
      * so on. A later worker with the same id stops this one: see {@link QueueWorker#failure}.
      *
-     * @throws HoldfastException if the ids cannot be opened
+     * @throws HoldfastException if the topic does not exist, or the ids cannot be opened
      */
     public QueueWorker newTransactionalWorker(
             QueueSettings settings,
             TransactionSettings transactions,
             int threads,
             QueueWorker.TransactionalHandler handler) {
+        checkExists(settings.topic());
         List<Producer> own = new ArrayList<>();
         try {
             for (int i = 0; i < threads; i++) {
@@ -297,6 +303,12 @@ public final class HoldfastClient implements AutoCloseable {
             throw e;
         }
         return worker(settings, threads, new TransactionalProcessing(own, handler));
+    }
+
+    private void checkExists(String topic) {
+        check.notFound(topic).join().ifPresent(missing -> {
+            throw missing;
+        });
     }
 
     private QueueWorker worker(QueueSettings settings, int threads, QueueWorker.Processing processing) {

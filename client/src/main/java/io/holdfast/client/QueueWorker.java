@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +44,7 @@ public final class QueueWorker implements AutoCloseable {
     /** The records whose handlers are running. */
     private final Set<Job> jobs = ConcurrentHashMap.newKeySet();
 
+    private final CountDownLatch ended = new CountDownLatch(1);
     private final ScheduledFuture<?> renewals;
     private volatile boolean closing;
     private volatile @Nullable HoldfastException failure;
@@ -146,15 +148,18 @@ public final class QueueWorker implements AutoCloseable {
         } catch (HoldfastException e) {
             if (!closing) {
                 LOG.error("a worker of a queue group stops: {}", e.getMessage());
+                fail(e);
             }
-            fail(e);
         } catch (RuntimeException | Error e) {
             LOG.error("a worker of a queue group stops", e);
             fail(HoldfastException.notApplied(
                     ErrorReason.INTERNAL, "look at the log of this process: the worker has failed: " + e));
         } finally {
-            if (running.decrementAndGet() == 0 && failure != null) {
-                consumer.close(); // releases the records that it has fetched in advance
+            if (running.decrementAndGet() == 0) {
+                ended.countDown();
+                if (failure != null) {
+                    consumer.close(); // releases the records that it has fetched in advance
+                }
             }
         }
     }
@@ -204,6 +209,19 @@ public final class QueueWorker implements AutoCloseable {
 
     private static String reason(Throwable e) {
         return e.getMessage() == null ? e.toString() : e.getMessage();
+    }
+
+    /**
+     * Waits until the worker is closed or has stopped by itself, and its handlers have returned. It goes on waiting through an outage.
+     *
+     * @throws HoldfastException why the worker has stopped by itself, for example because the group was deleted
+     */
+    public void join() throws InterruptedException {
+        ended.await();
+        HoldfastException stopped = failure;
+        if (stopped != null) {
+            throw stopped;
+        }
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.holdfast.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.v1.Delivery;
@@ -185,6 +186,18 @@ class QueueWorkerTest {
             assertThat(outcomes.remove(ByteString.copyFromUtf8("lease of 0"))).isEqualTo(Outcome.OUTCOME_RETRY);
             assertThat(outcomes.values()).containsOnly(Outcome.OUTCOME_RELEASE);
             assertThat(worker.failure()).hasMessageContaining("even for the reason");
+            assertThatThrownBy(worker::join).isSameAs(worker.failure());
         }
+    }
+
+    @Test
+    void shouldEndTheJoinWithoutAFailureWhenItsClientCloses() throws Exception {
+        QueueWorker worker = client.newQueueWorker(QueueSettings.of("t", "g"), 2, record -> {});
+        assertThat(outcomes().values()).containsOnly(Outcome.OUTCOME_ACCEPT);
+
+        client.close();
+
+        worker.join();
+        assertThat(worker.isClosed()).isTrue();
     }
 }
