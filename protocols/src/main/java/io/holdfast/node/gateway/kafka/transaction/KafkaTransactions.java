@@ -77,7 +77,7 @@ public final class KafkaTransactions {
         return versions;
     }
 
-    /** Prefers the node that coordinates the id, which saves each call a hop. */
+    /** The node that coordinates the id; this one if clients cannot reach that. */
     public CompletableFuture<Coordinator> coordinator(RequestContext context, String id) {
         return operations
                 .call(
@@ -109,7 +109,27 @@ public final class KafkaTransactions {
                 .findAny();
     }
 
+    /**
+     * Only the coordinator serves this request. Another node could pass it on after its client has given it up and repeated it, and would so
+     * fence that client.
+     */
     public CompletableFuture<InitProducerIdResponseData> open(
+            RequestContext context, InitProducerIdRequestData request, TransactionCall call) {
+        return coordinator(context, request.transactionalId()).thenCompose(found -> {
+            if (found.errorCode() != KafkaErrors.NONE) {
+                return CompletableFuture.completedFuture(notOpened(found.errorCode()));
+            }
+            return found.nodeId() == catalog.nodeId()
+                    ? openHere(context, request, call)
+                    : CompletableFuture.completedFuture(notOpened(KafkaErrors.NOT_COORDINATOR));
+        });
+    }
+
+    private static InitProducerIdResponseData notOpened(short code) {
+        return new InitProducerIdResponseData().setProducerEpoch((short) -1).setErrorCode(code);
+    }
+
+    private CompletableFuture<InitProducerIdResponseData> openHere(
             RequestContext context, InitProducerIdRequestData request, TransactionCall call) {
         OpenTransactionalIdRequest.Builder open = OpenTransactionalIdRequest.newBuilder()
                 .setId(request.transactionalId())
@@ -127,9 +147,7 @@ public final class KafkaTransactions {
                     short code = "timeout".equals(refusal.facts().get("field"))
                             ? KafkaErrors.INVALID_TRANSACTION_TIMEOUT
                             : call.code(failure);
-                    return new InitProducerIdResponseData()
-                            .setProducerEpoch((short) -1)
-                            .setErrorCode(code);
+                    return notOpened(code);
                 });
     }
 
