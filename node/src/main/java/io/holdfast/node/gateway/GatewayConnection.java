@@ -16,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -30,6 +31,7 @@ public final class GatewayConnection {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayConnection.class);
     private static final int UNANSWERED_MAX = 64;
     private static final long UNANSWERED_BYTES_MAX = 16 << 20;
+    private static final long RENEWAL_SECONDS = 5;
 
     private final ClientSocket socket;
     private final Channel channel;
@@ -90,8 +92,7 @@ public final class GatewayConnection {
 
         this.socket = socket;
         this.channel = socket.channel();
-        this.login =
-                new ConnectionLogin(socket, logins, reason -> socket.channel().close());
+        this.login = new ConnectionLogin(socket, logins, reason -> closeUnlessRenewed(false));
         this.rates = rates;
         this.inOrder = new SerialExecutor(executor);
         this.sendSoon = ThreadPools.coalescing(task -> ThreadPools.tryExecute(channel.eventLoop(), task), this::send);
@@ -208,6 +209,22 @@ public final class GatewayConnection {
         }
         channel.flush();
         frames.resume();
+    }
+
+    /**
+     * A client can log in again only when its waiting requests are answered, and then gets some seconds for that. Any other request closes the
+     * connection: see {@link #admit}. On the event loop.
+     */
+    private void closeUnlessRenewed(boolean hasWaited) {
+        if (login.isKnown() || !channel.isActive()) {
+            return;
+        }
+        boolean waits = !unanswered.isEmpty();
+        if (waits || hasWaited) {
+            channel.eventLoop().schedule(() -> closeUnlessRenewed(waits), RENEWAL_SECONDS, TimeUnit.SECONDS);
+        } else {
+            channel.close();
+        }
     }
 
     private void close(Throwable cause) {
