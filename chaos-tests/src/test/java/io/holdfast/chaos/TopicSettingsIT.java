@@ -1,6 +1,5 @@
 package io.holdfast.chaos;
 
-import io.holdfast.client.Transaction;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -16,6 +15,7 @@ import io.holdfast.client.QueueGroupConfig;
 import io.holdfast.client.SettledRetention;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicConfig;
+import io.holdfast.client.Transaction;
 import io.holdfast.client.WriteOutcome;
 import io.holdfast.testing.HoldfastExtension;
 import java.nio.file.Files;
@@ -138,8 +138,13 @@ class TopicSettingsIT {
             List<String> topics = List.of("undecided", "prepared");
             topics.forEach(topic -> run(0, "topic", "create", topic));
             try (Transaction open = transactional.beginTransaction()) {
-                open.send(ProducerRecord.of("undecided", new byte[1], new byte[1])).join();
-                producer.prepare("shop", ProducerRecord.of("prepared", new byte[1], new byte[1]).withMessageId("1")).join();
+                open.send(ProducerRecord.of("undecided", new byte[1], new byte[1]))
+                        .join();
+                producer.prepare(
+                                "shop",
+                                ProducerRecord.of("prepared", new byte[1], new byte[1])
+                                        .withMessageId("1"))
+                        .join();
 
                 for (String topic : topics) {
                     assertThatThrownBy(() -> client.topics().update(topic, config -> config.partitions(2)), topic)

@@ -30,6 +30,9 @@ public final class Refusal extends RuntimeException {
     /** A fact of OVERLOADED: the partition is hibernated, and must wait for other partitions. */
     public static final String AWAITS_ACTIVATION = "awaits_activation";
 
+    /** A fact of UNAVAILABLE: see {@link #loginExpired}. */
+    static final String LOGIN_EXPIRED = "login_expired";
+
     private static final long serialVersionUID = 1L;
 
     private final ErrorReason reason;
@@ -123,6 +126,16 @@ public final class Refusal extends RuntimeException {
                 ErrorReason.ERROR_REASON_UNAVAILABLE, "use another node: this one is stopping", Duration.ofMillis(100));
     }
 
+    /** The reason is UNAVAILABLE, because all clients repeat such a call. They send a new token if they have one, and are refused otherwise. */
+    public static Refusal loginExpired(String user) {
+        return new Refusal(
+                ErrorReason.ERROR_REASON_UNAVAILABLE,
+                WriteOutcome.WRITE_OUTCOME_NOT_APPLIED,
+                "call again with new credentials: the token or key of user '" + user + "' has expired",
+                Duration.ZERO,
+                Map.of(LOGIN_EXPIRED, "true"));
+    }
+
     /** A copied checkpoint has replaced the state before the result of a proposal was known. */
     public static Refusal replacedMeanwhile() {
         return new Refusal(
@@ -138,18 +151,20 @@ public final class Refusal extends RuntimeException {
         return new Refusal(reason, WriteOutcome.WRITE_OUTCOME_UNKNOWN, message(), retryAfter, facts);
     }
 
+    public Cure cure() {
+        return Cure.of(reason, facts);
+    }
+
     /**
-     * Whether the same request can succeed later. Only {@link #outcome} says whether it may have taken effect already.
+     * Whether the same request, with the same login, can succeed later. Only {@link #outcome} says whether it may have taken effect already.
      *
      * @param also further reasons that are temporary for the caller
      */
     public boolean isTemporary(ErrorReason... also) {
-        return switch (reason) {
-            case ERROR_REASON_NOT_LEADER,
-                    ERROR_REASON_UNAVAILABLE,
-                    ERROR_REASON_OVERLOADED,
-                    ERROR_REASON_DEADLINE_EXPIRED -> true;
-            default -> List.of(also).contains(reason);
+        return switch (cure()) {
+            case WAITING, RETRY -> true;
+            case NEW_LOGIN -> false;
+            case NOBODY -> List.of(also).contains(reason);
         };
     }
 

@@ -1,9 +1,9 @@
 package io.holdfast.node.admin;
 
-import io.holdfast.node.request.ApiCalls;
 import io.holdfast.consensus.metadata.MetadataReplica;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.peer.NodeChannels;
+import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.NodeContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

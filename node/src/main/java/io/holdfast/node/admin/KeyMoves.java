@@ -1,8 +1,8 @@
 package io.holdfast.node.admin;
 
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.log.Isolation;
 import io.holdfast.internal.v1.TopicRow;
+import io.holdfast.node.log.Isolation;
 import io.holdfast.node.log.LogServices;
 import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.NodeContext;

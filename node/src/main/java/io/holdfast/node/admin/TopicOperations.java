@@ -1,6 +1,5 @@
 package io.holdfast.node.admin;
 
-import io.holdfast.node.request.ApiCalls;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.memory.StateMemory;
@@ -25,6 +24,7 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.placement.TopicPlan;
 import io.holdfast.node.request.AccessControl;
+import io.holdfast.node.request.ApiCalls;
 import io.holdfast.node.request.ApiService;
 import io.holdfast.node.request.DisplayNames;
 import io.holdfast.node.request.Forwarder;
@@ -78,7 +78,8 @@ public final class TopicOperations {
     /** Removes what other services keep for a topic. */
     private final Function<String, CompletableFuture<?>> afterDeletion;
 
-    TopicOperations(NodeContext node, LogServices log, ApiCalls api, Function<String, CompletableFuture<?>> afterDeletion) {
+    TopicOperations(
+            NodeContext node, LogServices log, ApiCalls api, Function<String, CompletableFuture<?>> afterDeletion) {
         this.afterDeletion = afterDeletion;
         this.state = node.state();
         this.metadata = node.metadata();

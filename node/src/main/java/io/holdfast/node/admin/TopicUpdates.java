@@ -18,7 +18,6 @@ import io.holdfast.internal.v1.MetadataResult;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.internal.v1.UpdateTopicCommand;
 import io.holdfast.node.config.NodeConfig.Limits;
-import io.holdfast.node.log.LogServices;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.MetadataClient;
 import io.holdfast.node.placement.TopicPlan;

@@ -96,9 +96,14 @@ public final class GatewayPort implements Closeable {
         }
     }
 
+    /** Open connections stay. */
+    void stopAccepting() {
+        ThreadPools.stopAccepting(listening, loops);
+    }
+
     @Override
     public void close() {
-        ThreadPools.stopAccepting(listening, loops);
+        stopAccepting();
         // A loop that shuts down closes its connections before it runs its tasks, and these have the last words for the
         // clients.
         accepted.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);

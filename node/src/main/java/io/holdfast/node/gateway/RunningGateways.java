@@ -99,8 +99,9 @@ public final class RunningGateways implements Closeable {
         return served;
     }
 
-    /** See {@link Gateway#drain}. */
+    /** See {@link Gateway#drain}. The ports close first, because clients connect again at once, and would be refused in their protocol. */
     public void drain() {
+        open.forEach(GatewayPort::stopAccepting);
         gateways.values().forEach(Gateway::drain);
     }
 

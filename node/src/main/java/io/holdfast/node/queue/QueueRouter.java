@@ -338,8 +338,9 @@ final class QueueRouter {
             return null;
         }
 
+        /** A poll that has leased nothing has had no effect. */
         private static Refusal refusal(ItemError error) {
-            return Refusal.of(error.getReason(), error.getMessage(), error.getMetadataMap());
+            return Errors.ofRead(Errors.refusal(error));
         }
 
         /** Waits at all leaders at the same time, and tries again when the first one answers. */

@@ -14,7 +14,6 @@ import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.Permission;
 import io.holdfast.v1.QueueDeclaration;
 import io.holdfast.v1.ResourceType;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -170,12 +169,7 @@ public final class AccessControl {
         }
         if (!caller.isProven().getAsBoolean()) {
             if (WallClock.millis() >= caller.expiresMs()) {
-                // All clients repeat such a call. They send a new token if they have one, and are refused otherwise.
-                throw Refusal.later(
-                        ErrorReason.ERROR_REASON_UNAVAILABLE,
-                        "call again with new credentials: the token or key of user '" + principal.name()
-                                + "' has expired",
-                        Duration.ZERO);
+                throw Refusal.loginExpired(principal.name());
             }
             throw Refusal.of(
                     ErrorReason.ERROR_REASON_UNAUTHENTICATED,

@@ -8,6 +8,7 @@ import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.ErrorReason;
@@ -153,7 +154,7 @@ public final class Errors {
                         .setReason(refusal.reason().name().substring(REASON_PREFIX.length()))
                         .putAllMetadata(metadata)
                         .build()));
-        Duration retryAfter = refusal.retryAfter();
+        Duration retryAfter = retryAfter(refusal);
         if (retryAfter != null) {
             status.addDetails(Any.pack(
                     RetryInfo.newBuilder().setRetryDelay(duration(retryAfter)).build()));
@@ -168,13 +169,16 @@ public final class Errors {
                 .setMessage(refusal.message())
                 .setOutcome(refusal.outcome())
                 .putAllMetadata(refusal.facts());
-        Duration retryAfter = refusal.retryAfter();
+        Duration retryAfter = retryAfter(refusal);
         if (retryAfter != null) {
             item.setRetryAfter(duration(retryAfter));
-        } else if (refusal.isTemporary()) { // an item has no gRPC code that would say so
-            item.setRetryAfter(duration(Duration.ZERO));
         }
         return item.build();
+    }
+
+    /** Clients take a refusal without this time for final. */
+    private static @Nullable Duration retryAfter(Refusal refusal) {
+        return refusal.retryAfter() == null && refusal.cure() != Cure.NOBODY ? Duration.ZERO : refusal.retryAfter();
     }
 
     private static com.google.protobuf.Duration duration(Duration duration) {

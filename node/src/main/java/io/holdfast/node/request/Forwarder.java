@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.MessageLite;
-import com.google.rpc.ErrorInfo;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -17,6 +16,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Retry;
@@ -396,42 +396,30 @@ public final class Forwarder {
                 return false;
             }
             Throwable cause = FutureFailures.of(failure);
-            if (cause instanceof Refusal refusal) {
-                learn(refusal.reason().name(), refusal.facts());
-                return refusal.outcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED
-                        && isPassing(refusal.reason().name());
+            boolean isOfOtherNode = cause instanceof StatusRuntimeException status && Errors.info(status) != null;
+            if (!isOfOtherNode && !(cause instanceof Refusal)) {
+                return false;
             }
-            ErrorInfo info = cause instanceof StatusRuntimeException status ? Errors.info(status) : null;
-            if (info != null) {
-                learn("ERROR_REASON_" + info.getReason(), info.getMetadataMap());
-            }
-            return info != null
-                    && "NOT_APPLIED".equals(info.getMetadataOrDefault("outcome", ""))
-                    && (isPassing("ERROR_REASON_" + info.getReason()) || isBehind("ERROR_REASON_" + info.getReason()));
+            Refusal refusal = Errors.refusal(cause);
+            learn(refusal);
+            return refusal.outcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED
+                    && (refusal.cure() == Cure.WAITING || (isOfOtherNode && isBehind(refusal.reason())));
         }
 
         /** Whether the other node reports a partition as missing that this node knows. The other node will learn of it soon. */
-        private boolean isBehind(String reason) {
-            boolean denied = reason.equals(ErrorReason.ERROR_REASON_TOPIC_NOT_FOUND.name())
-                    || reason.equals(ErrorReason.ERROR_REASON_PARTITION_NOT_FOUND.name());
-            if (!denied) {
-                return false;
-            }
-            return state.image().partition(group) != null;
+        private boolean isBehind(ErrorReason reason) {
+            return (reason == ErrorReason.ERROR_REASON_TOPIC_NOT_FOUND
+                            || reason == ErrorReason.ERROR_REASON_PARTITION_NOT_FOUND)
+                    && state.image().partition(group) != null;
         }
 
         /** Records the leader that another node has named. If this node has no replica of the partition, it has no other source. */
-        private void learn(String reason, Map<String, String> facts) {
+        private void learn(Refusal refusal) {
             hinted = 0;
-            if (reason.equals(ErrorReason.ERROR_REASON_NOT_LEADER.name())) {
-                hinted = Integer.parseInt(facts.getOrDefault("leader_node", "0"));
+            if (refusal.reason() == ErrorReason.ERROR_REASON_NOT_LEADER) {
+                hinted = Integer.parseInt(refusal.facts().getOrDefault("leader_node", "0"));
                 state.leaderHinted(group, hinted);
             }
-        }
-
-        private static boolean isPassing(String reason) {
-            return reason.equals(ErrorReason.ERROR_REASON_NOT_LEADER.name())
-                    || reason.equals(ErrorReason.ERROR_REASON_UNAVAILABLE.name());
         }
     }
 

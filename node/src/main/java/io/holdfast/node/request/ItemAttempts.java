@@ -1,9 +1,9 @@
 package io.holdfast.node.request;
 
+import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
 import io.holdfast.node.metadata.RetryWindow;
-import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.ItemError;
 import io.holdfast.v1.WriteOutcome;
 import java.util.ArrayList;
@@ -69,7 +69,6 @@ final class ItemAttempts<T, R> {
     private static boolean isWorthAnotherAttempt(ItemError error) {
         return error.getOutcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED
                 && !error.containsMetadata(Refusal.OUT_OF_ORDER)
-                && (error.getReason() == ErrorReason.ERROR_REASON_NOT_LEADER
-                        || error.getReason() == ErrorReason.ERROR_REASON_UNAVAILABLE);
+                && Cure.of(error.getReason(), error.getMetadataMap()) == Cure.WAITING;
     }
 }

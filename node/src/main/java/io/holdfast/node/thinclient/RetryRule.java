@@ -1,7 +1,7 @@
 package io.holdfast.node.thinclient;
 
+import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
 
@@ -14,7 +14,7 @@ final class RetryRule {
     static boolean isRepeatable(Refusal why) {
         return why.retryAfter() != null
                 || why.outcome() == WriteOutcome.WRITE_OUTCOME_UNKNOWN
-                || why.isTemporary(ErrorReason.ERROR_REASON_READ_TOO_STALE);
+                || why.cure() != Cure.NOBODY;
     }
 
     /** The same refusal, with a time to wait if it is repeatable. */

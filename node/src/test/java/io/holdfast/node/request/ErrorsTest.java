@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
@@ -54,6 +55,31 @@ class ErrorsTest {
         assertThat(Refusal.notLeader(WriteOutcome.WRITE_OUTCOME_NOT_APPLIED, 2, "b:7400")
                         .message())
                 .contains("send it to node 2");
+    }
+
+    /** The clients for Python, Node.js and Go end a worker at a refusal without a time to wait. */
+    @ParameterizedTest
+    @EnumSource(value = ErrorReason.class, mode = Mode.EXCLUDE, names = "UNRECOGNIZED")
+    void shouldNameATimeToWaitExactlyIfSomebodyCanCureTheRefusal(ErrorReason reason) {
+        Refusal refusal = Refusal.of(reason, "why");
+        boolean isCurable = refusal.cure() != Cure.NOBODY;
+
+        assertThat(Errors.refusal(Errors.status(refusal)).retryAfter() != null).isEqualTo(isCurable);
+        assertThat(Errors.item(refusal).hasRetryAfter()).isEqualTo(isCurable);
+    }
+
+    @Test
+    void shouldKeepTheCureFromNodeToNode() {
+        Map<Refusal, Cure> cures = Map.of(
+                Refusal.stopping(), Cure.WAITING,
+                Refusal.awaitsActivation("why"), Cure.RETRY,
+                Refusal.loginExpired("ann"), Cure.NEW_LOGIN,
+                Refusal.invalid("why"), Cure.NOBODY);
+
+        cures.forEach((refusal, cure) -> {
+            assertThat(Errors.refusal(Errors.status(refusal)).cure()).isEqualTo(cure);
+            assertThat(Errors.refusal(Errors.item(refusal)).cure()).isEqualTo(cure);
+        });
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.holdfast.protocols.jms;
 
+import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
@@ -164,7 +165,7 @@ public final class JmsSession {
     /** Whether another node could do what has failed. */
     public static boolean isOfThisNode(Throwable failure) {
         return FutureFailures.of(failure) instanceof Refusal refusal
-                && refusal.isTemporary()
+                && refusal.cure() != Cure.NOBODY
                 && refusal.reason() != ErrorReason.ERROR_REASON_OVERLOADED;
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Utf8;
+import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.OutgoingBytes;
@@ -18,7 +19,6 @@ import io.holdfast.record.WallClock;
 import io.holdfast.subject.InvalidSubjectException;
 import io.holdfast.subject.Subject;
 import io.holdfast.subject.SubjectFilter;
-import io.holdfast.v1.ErrorReason;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.List;
@@ -114,6 +114,8 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
             if (refusal == null) {
                 session = new NatsSession(connection, options, router, jetStream);
                 acknowledge();
+            } else if (refusal.isTemporary()) {
+                connection.close(); // the client connects again; after an unknown error, some do not
             } else {
                 fail(NatsErrors.ofLogin(refusal));
             }
@@ -194,7 +196,7 @@ final class NatsConnection implements CommandConnection.Protocol, NatsParser.Com
             known.subscribe(filter, group, sid);
             acknowledge();
         } catch (Refusal e) {
-            if (e.reason() == ErrorReason.ERROR_REASON_UNAVAILABLE) {
+            if (e.cure() == Cure.WAITING || e.cure() == Cure.NEW_LOGIN) {
                 connection.close(); // the client subscribes again when it has reconnected; after an error, it would not
             } else {
                 known.refuse(e, NatsErrors.ofSubscribe(filter.toString(), group, e));

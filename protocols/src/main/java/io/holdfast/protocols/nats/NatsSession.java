@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.google.common.base.Strings;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.UnsafeByteOperations;
+import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.OutgoingBytes;
@@ -144,7 +145,7 @@ final class NatsSession {
 
     /** Sends the text, unless the login has ended. Then the client must connect again, with new credentials. */
     void refuse(Refusal why, String text) {
-        if (why.reason() == ErrorReason.ERROR_REASON_UNAUTHENTICATED) {
+        if (why.reason() == ErrorReason.ERROR_REASON_UNAUTHENTICATED || why.cure() == Cure.NEW_LOGIN) {
             output.answer(NatsErrors.line(NatsErrors.LOGIN_EXPIRED));
             connection.close();
         } else {

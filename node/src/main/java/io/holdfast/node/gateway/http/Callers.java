@@ -61,7 +61,10 @@ final class Callers {
             if (session != null) {
                 try {
                     return identify(head, "Bearer " + session);
-                } catch (Refusal expired) {
+                } catch (Refusal refusal) {
+                    if (refusal.isTemporary()) {
+                        throw refusal; // the cookie may be good
+                    }
                     return identify(head, null);
                 }
             }

@@ -125,12 +125,11 @@ final class ClusterFollow {
     }
 
     private void failed(Refusal refusal) {
-        switch (refusal.reason()) {
-            case ERROR_REASON_PERMISSION_DENIED, ERROR_REASON_UNAUTHENTICATED -> {
-                stream.send(Event.problem(refusal));
-                stream.end();
-            }
-            default -> readLater();
+        if (refusal.isTemporary()) {
+            readLater();
+        } else {
+            stream.send(Event.last(refusal));
+            stream.end();
         }
     }
 

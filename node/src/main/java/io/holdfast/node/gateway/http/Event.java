@@ -60,8 +60,15 @@ final class Event {
         return named("dropped", "", ("{\"count\":\"" + count + "\"}").getBytes(UTF_8));
     }
 
-    /** Says why the stream ends. */
-    static String problem(Refusal refusal) {
+    /** Ends a stream. After a problem, clients close it for good. Otherwise they connect again, with their current credentials. */
+    static String last(Refusal refusal) {
+        return switch (refusal.cure()) {
+            case WAITING, NEW_LOGIN -> RECONNECT;
+            case RETRY, NOBODY -> problem(refusal);
+        };
+    }
+
+    private static String problem(Refusal refusal) {
         return "event: problem\ndata: " + new String(Problems.json(refusal, Problems.status(refusal)), UTF_8) + "\n\n";
     }
 }

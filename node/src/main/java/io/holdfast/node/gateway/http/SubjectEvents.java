@@ -4,7 +4,6 @@ import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.GatewayContext;
 import io.holdfast.node.gateway.GatewayStream;
 import io.holdfast.node.request.RequestContext;
-import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.MissedRecords;
 import io.holdfast.v1.SubjectMessage;
 import io.holdfast.v1.SubjectServiceGrpc;
@@ -108,9 +107,8 @@ final class SubjectEvents implements GatewayStream.Receiver<SubscribeResponse> {
         if (failure != null && answer.completeExceptionally(failure)) {
             return;
         }
-        // After a problem, clients close the stream for good. Without one, they connect again.
-        if (failure != null && failure.reason() != ErrorReason.ERROR_REASON_UNAVAILABLE) {
-            unsent.append(Event.problem(failure));
+        if (failure != null) {
+            unsent.append(Event.last(failure));
         }
         hasEnded = true;
         flush();

@@ -219,7 +219,7 @@ final class TopicFollow implements LogFollower.ResponseSource {
     private void end(Refusal refusal) {
         if (!ended) {
             stop();
-            stream.send(Event.problem(refusal));
+            stream.send(Event.last(refusal));
             stream.end();
         }
     }

@@ -1,5 +1,6 @@
 package io.holdfast.node.log.follow;
 
+import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Timer;
@@ -332,7 +333,7 @@ public final class LogFollower {
                     ERROR_REASON_INVALID_REQUEST -> end(refusal);
             case ERROR_REASON_OFFSET_OUT_OF_RANGE -> skipDeleted(partition, refusal);
             default -> {
-                if (IntactReplicas.isDamagedEverywhere(refusal)) {
+                if (refusal.cure() == Cure.NEW_LOGIN || IntactReplicas.isDamagedEverywhere(refusal)) {
                     end(refusal);
                 } else {
                     readLater(partition, refusal.retryAfter());

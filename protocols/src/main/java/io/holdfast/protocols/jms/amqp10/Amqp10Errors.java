@@ -1,5 +1,6 @@
 package io.holdfast.protocols.jms.amqp10;
 
+import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
 import io.holdfast.record.Truncation;
@@ -33,7 +34,7 @@ final class Amqp10Errors {
                         AmqpError.RESOURCE_LIMIT_EXCEEDED;
                     case ERROR_REASON_RECORD_TOO_LARGE -> LinkError.MESSAGE_SIZE_EXCEEDED;
                     case ERROR_REASON_INVALID_REQUEST -> AmqpError.INVALID_FIELD;
-                    default -> refusal.isTemporary() ? AmqpError.INTERNAL_ERROR : AmqpError.PRECONDITION_FAILED;
+                    default -> refusal.cure() == Cure.NOBODY ? AmqpError.PRECONDITION_FAILED : AmqpError.INTERNAL_ERROR;
                 },
                 refusal.message());
     }

@@ -54,7 +54,7 @@ final class MqttConnection implements CommandConnection.Protocol {
     @Override
     public void loginTimedOut() {
         if (context == null) {
-            refuse(ReasonCode.SERVER_UNAVAILABLE, "no session was opened in " + CONNECT_TIME_MAX.toSeconds() + " s");
+            refuse(ReasonCode.SERVER_BUSY, "no session was opened in " + CONNECT_TIME_MAX.toSeconds() + " s");
         }
     }
 
@@ -210,7 +210,8 @@ final class MqttConnection implements CommandConnection.Protocol {
         isRefused = true;
         shared.metrics().errors().inc();
         LOG.info("refusing the MQTT client at {}: {}", connection.socket().address(), ReplyPackets.printable(detail));
-        byte[] packet = replies == null ? null : replies.refused(code, detail);
+        // After any refusal in a CONNACK, MQTT.js never connects again.
+        byte[] packet = replies == null || code.mayPass() ? null : replies.refused(code, detail);
         if (packet != null) {
             connection.output().answer(packet);
         }

@@ -17,7 +17,6 @@ enum ReasonCode {
     CLIENT_IDENTIFIER_NOT_VALID(0x85),
     BAD_USER_NAME_OR_PASSWORD(0x86),
     NOT_AUTHORIZED(0x87),
-    SERVER_UNAVAILABLE(0x88),
     SERVER_BUSY(0x89),
     BAD_AUTHENTICATION_METHOD(0x8C),
     KEEP_ALIVE_TIMEOUT(0x8D),
@@ -51,8 +50,7 @@ enum ReasonCode {
                 "client_id".equals(why.facts().get("field"))
                         ? CLIENT_IDENTIFIER_NOT_VALID
                         : IMPLEMENTATION_SPECIFIC_ERROR;
-            case ERROR_REASON_OVERLOADED -> SERVER_BUSY;
-            default -> SERVER_UNAVAILABLE;
+            default -> SERVER_BUSY;
         };
     }
 
@@ -92,14 +90,18 @@ enum ReasonCode {
         };
     }
 
+    /** Whether the same CONNECT may succeed in a moment, or at another node. */
+    boolean mayPass() {
+        return this == SERVER_BUSY || this == USE_ANOTHER_SERVER;
+    }
+
     /** The return code of CONNACK before version 5. Null if there is none, and the connection closes without an answer. */
     @Nullable
     Integer returnCode() {
         return switch (this) {
             case UNSUPPORTED_PROTOCOL_VERSION -> 1;
             case CLIENT_IDENTIFIER_NOT_VALID -> 2;
-            case SERVER_UNAVAILABLE, SERVER_BUSY, USE_ANOTHER_SERVER, QUOTA_EXCEEDED, IMPLEMENTATION_SPECIFIC_ERROR ->
-                3;
+            case QUOTA_EXCEEDED, IMPLEMENTATION_SPECIFIC_ERROR -> 3;
             case BAD_USER_NAME_OR_PASSWORD -> 4;
             case NOT_AUTHORIZED -> 5;
             default -> null;

@@ -1,5 +1,6 @@
 package io.holdfast.protocols.nats.jetstream;
 
+import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
@@ -66,7 +67,7 @@ final class ApiError extends RuntimeException {
         }
         Refusal why = Errors.refusal(failure);
         // An earlier attempt may have stored the message, whatever has refused the last one.
-        if (why.isTemporary() || why.outcome() == WriteOutcome.WRITE_OUTCOME_UNKNOWN) {
+        if (why.cure() != Cure.NOBODY || why.outcome() == WriteOutcome.WRITE_OUTCOME_UNKNOWN) {
             return new ApiError(503, 10008, "JetStream system temporarily unavailable: " + why.message());
         }
         String actual = why.facts().getOrDefault(Refusal.ACTUAL, "");

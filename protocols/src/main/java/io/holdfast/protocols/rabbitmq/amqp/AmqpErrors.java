@@ -1,8 +1,10 @@
 package io.holdfast.protocols.rabbitmq.amqp;
 
+import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
+import io.holdfast.v1.ErrorReason;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +73,18 @@ final class AmqpErrors {
     }
 
     private static ReplyCode code(Refusal refusal) {
+        return switch (refusal.cure()) {
+            case WAITING -> ReplyCode.INTERNAL_ERROR;
+            case RETRY ->
+                refusal.reason() == ErrorReason.ERROR_REASON_OVERLOADED
+                        ? ReplyCode.RESOURCE_ERROR
+                        : ReplyCode.INTERNAL_ERROR;
+            case NEW_LOGIN -> ReplyCode.CONNECTION_FORCED;
+            case NOBODY -> lastingCode(refusal);
+        };
+    }
+
+    private static ReplyCode lastingCode(Refusal refusal) {
         return switch (refusal.reason()) {
             case ERROR_REASON_QUEUE_NOT_FOUND,
                     ERROR_REASON_EXCHANGE_NOT_FOUND,
@@ -80,12 +94,8 @@ final class AmqpErrors {
             case ERROR_REASON_PERMISSION_DENIED, ERROR_REASON_CONSUMER_EXCLUSIVE -> ReplyCode.ACCESS_REFUSED;
             case ERROR_REASON_QUEUE_LOCKED -> ReplyCode.RESOURCE_LOCKED;
             case ERROR_REASON_UNAUTHENTICATED, ERROR_REASON_NAMESPACE_NOT_FOUND -> ReplyCode.CONNECTION_FORCED;
-            case ERROR_REASON_OVERLOADED, ERROR_REASON_DISK_FULL -> ReplyCode.RESOURCE_ERROR;
-            case ERROR_REASON_NOT_LEADER,
-                    ERROR_REASON_UNAVAILABLE,
-                    ERROR_REASON_DEADLINE_EXPIRED,
-                    ERROR_REASON_DATA_DAMAGED,
-                    ERROR_REASON_INTERNAL -> ReplyCode.INTERNAL_ERROR;
+            case ERROR_REASON_DISK_FULL -> ReplyCode.RESOURCE_ERROR;
+            case ERROR_REASON_DATA_DAMAGED, ERROR_REASON_INTERNAL -> ReplyCode.INTERNAL_ERROR;
             default -> ReplyCode.PRECONDITION_FAILED;
         };
     }
@@ -108,7 +118,8 @@ final class AmqpErrors {
             case ERROR_REASON_NAMESPACE_NOT_FOUND -> "vhost " + namespace + " not found: ";
             default -> "access to vhost '" + namespace + "' refused: ";
         };
-        return new AmqpError(code == ReplyCode.INTERNAL_ERROR ? code : ReplyCode.NOT_ALLOWED, text + refusal.message())
+        boolean mayPass = refusal.cure() != Cure.NOBODY || code == ReplyCode.INTERNAL_ERROR;
+        return new AmqpError(mayPass ? code : ReplyCode.NOT_ALLOWED, text + refusal.message())
                 .in(AmqpMethod.CONNECTION_OPEN);
     }
 

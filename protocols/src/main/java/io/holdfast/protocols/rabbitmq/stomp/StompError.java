@@ -5,6 +5,7 @@ import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.request.Errors;
 import io.holdfast.record.Truncation;
+import io.holdfast.v1.ErrorReason;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,14 @@ final class StompError extends RuntimeException {
 
     /** The names of AMQP's reply codes. */
     private static String title(Refusal refusal) {
+        return switch (refusal.cure()) {
+            case WAITING, NEW_LOGIN -> "internal_error";
+            case RETRY -> refusal.reason() == ErrorReason.ERROR_REASON_OVERLOADED ? "resource_error" : "internal_error";
+            case NOBODY -> lastingTitle(refusal);
+        };
+    }
+
+    private static String lastingTitle(Refusal refusal) {
         return switch (refusal.reason()) {
             case ERROR_REASON_NAMESPACE_NOT_FOUND,
                     ERROR_REASON_EXCHANGE_NOT_FOUND,
@@ -61,12 +70,8 @@ final class StompError extends RuntimeException {
             case ERROR_REASON_UNAUTHENTICATED, ERROR_REASON_PERMISSION_DENIED, ERROR_REASON_CONSUMER_EXCLUSIVE ->
                 "access_refused";
             case ERROR_REASON_QUEUE_LOCKED -> "resource_locked";
-            case ERROR_REASON_OVERLOADED, ERROR_REASON_DISK_FULL -> "resource_error";
-            case ERROR_REASON_INTERNAL,
-                    ERROR_REASON_DATA_DAMAGED,
-                    ERROR_REASON_UNAVAILABLE,
-                    ERROR_REASON_NOT_LEADER,
-                    ERROR_REASON_DEADLINE_EXPIRED -> "internal_error";
+            case ERROR_REASON_DISK_FULL -> "resource_error";
+            case ERROR_REASON_INTERNAL, ERROR_REASON_DATA_DAMAGED -> "internal_error";
             default -> "precondition_failed";
         };
     }
