@@ -244,6 +244,26 @@ class TokenLoginsIT extends HealthyCluster {
     }
 
     @Test
+    void shouldChangeNoRoleForATokenThatOmitsItsGroups() throws Exception {
+        grant("k8s.analysts", Action.CONSUME, ResourceType.TOPIC, "orders");
+        Map<String, Object> tooMany = Map.of("_claim_names", Map.of("groups", "src1"));
+        second.addClient("busy", LONG, List.of());
+        assertRefused(second.sign("busy", tooMany), "too many groups");
+        assertThat(may(second.sign("busy", Map.of("groups", List.of("analysts"))), Action.CONSUME))
+                .isTrue();
+        User before = users().get("k8s.busy");
+
+        assertRefused(second.sign("busy", tooMany), "too many groups");
+        assertThat(users().get("k8s.busy")).isEqualTo(before);
+
+        client.security().createUser("k8s.listed", null, List.of("k8s.analysts"));
+        second.addClient("listed", LONG, List.of());
+        assertThat(may(second.sign("listed", tooMany), Action.CONSUME))
+                .as("a user that was created by hand")
+                .isTrue();
+    }
+
+    @Test
     void shouldRefuseWrongTokensAndCreateNothing() throws Exception {
         Set<String> before = users().keySet();
         provider.addClient("late", Duration.ofSeconds(1), List.of(WRITERS));

@@ -44,7 +44,7 @@ public final class MockProvider extends IdentityProvider {
         server.createContext("/keys", exchange -> answer(exchange, new JWKSet(keys).toJSONObject(true)));
         server.createContext(
                 "/protocol/openid-connect/token",
-                exchange -> answer(exchange, Map.of("access_token", sign(clientOf(exchange)))));
+                exchange -> answer(exchange, Map.of("access_token", withGroups(clientOf(exchange)))));
         server.start();
     }
 
@@ -57,23 +57,27 @@ public final class MockProvider extends IdentityProvider {
                         .replaceFirst(":.*", "");
     }
 
-    private String sign(String id) throws IOException {
-        Client client = clients.get(id);
+    private String withGroups(String id) throws IOException {
+        return sign(id, Map.of("groups", clients.get(id).groups));
+    }
+
+    /** A token with these claims in place of the groups. Works after {@link #close} too. */
+    public String sign(String id, Map<String, Object> claims) throws IOException {
         Instant now = Instant.now();
+        JWTClaimsSet.Builder all = new JWTClaimsSet.Builder()
+                .issuer(issuer())
+                .audience("holdfast")
+                .subject("subject of " + id)
+                .jwtID(UUID.randomUUID().toString())
+                .claim("azp", id)
+                .issueTime(Date.from(now))
+                .expirationTime(Date.from(now.plus(clients.get(id).lifetime)));
+        claims.forEach(all::claim);
         SignedJWT token = new SignedJWT(
                 new JWSHeader.Builder(JWSAlgorithm.RS256)
                         .keyID(keys.get(0).getKeyID())
                         .build(),
-                new JWTClaimsSet.Builder()
-                        .issuer(issuer())
-                        .audience("holdfast")
-                        .subject("subject of " + id)
-                        .jwtID(UUID.randomUUID().toString())
-                        .claim("azp", id)
-                        .claim("groups", client.groups)
-                        .issueTime(Date.from(now))
-                        .expirationTime(Date.from(now.plus(client.lifetime)))
-                        .build());
+                all.build());
         try {
             token.sign(new RSASSASigner((RSAKey) keys.get(0)));
         } catch (JOSEException e) {

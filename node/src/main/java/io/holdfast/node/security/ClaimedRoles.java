@@ -45,6 +45,18 @@ final class ClaimedRoles {
         return names;
     }
 
+    /**
+     * Whether the token only says that the claim exists elsewhere (OpenID Connect Core, 5.6.2). Entra ID does that above 200 groups, or
+     * sends {@code hasgroups}.
+     */
+    static boolean areOmitted(JWTClaimsSet claims, String name) {
+        boolean isElsewhere = claims.getClaim("_claim_names") instanceof Map<?, ?> elsewhere
+                && elsewhere.keySet().stream().anyMatch(claim -> (name + ".").startsWith(claim + "."));
+        boolean hasGroups = name.equals("groups")
+                && String.valueOf(claims.getClaim("hasgroups")).equals("true");
+        return (isElsewhere || hasGroups) && find(claims.getClaims(), name) == null;
+    }
+
     /** The name of a claim can have dots itself, as addresses do. */
     private static @Nullable Object find(Map<?, ?> claims, String path) {
         Object whole = claims.get(path);

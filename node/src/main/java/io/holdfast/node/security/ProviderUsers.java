@@ -68,7 +68,7 @@ final class ProviderUsers {
     /**
      * Returns when the user has the roles of this token, or those of a newer one.
      *
-     * @throws Refusal UNAUTHENTICATED if the token can create no user; another reason if the change is not stored yet
+     * @throws Refusal UNAUTHENTICATED if the token can create no user, or omits its groups; another reason if the change is not stored yet
      */
     void follow(Claim claim) {
         for (int attempt = 0; ; attempt++) {
@@ -78,6 +78,14 @@ final class ProviderUsers {
             if (before != null
                     && !before.getIssuer().equals(claim.token.issuer().issuer())) {
                 return;
+            }
+            if (claim.token.omitsRoles()) {
+                state.checkLoaded();
+                throw Refusal.of(
+                        ErrorReason.ERROR_REASON_UNAUTHENTICATED,
+                        "let the identity provider send only the groups of this application: it has left the claim "
+                                + claim.token.issuer().rolesClaim() + " out of the token of user '"
+                                + claim.token.user() + "', as it does for too many groups");
             }
             if (before != null && !isOutdated(before, claim, roles)) {
                 if (hasNewerGroups(before, claim)) {

@@ -95,6 +95,7 @@ final class TokenVerifier implements Closeable {
                 used,
                 settings.userPrefix() + user,
                 hasRoles ? ClaimedRoles.read(claims, settings.rolesClaim()) : List.of(),
+                hasRoles && ClaimedRoles.areOmitted(claims, settings.rolesClaim()),
                 hasRoles ? issuedMs(claims) : 0,
                 expiresMs(claims));
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jwt.JWTClaimsSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClaimedRolesTest {
     @Test
@@ -24,5 +26,21 @@ class ClaimedRolesTest {
         assertThat(ClaimedRoles.read(claims, "groups.missing")).isEmpty();
         assertThatThrownBy(() -> ClaimedRoles.read(claims, "numbers")).hasMessageContaining("list of texts");
         assertThatThrownBy(() -> ClaimedRoles.read(claims, "realm_access")).hasMessageContaining("list of texts");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        {"_claim_names": {"groups": "src1"}}                | groups       | true
+        {"_claim_names": {"access": "src1"}}                | access.roles | true
+        {"hasgroups": true}                                 | groups       | true
+        {"hasgroups": "true"}                               | groups       | true
+        {"hasgroups": false}                                | groups       | false
+        {"hasgroups": true, "groups": []}                   | groups       | false
+        {"hasgroups": true, "_claim_names": {"groups": ""}} | roles        | false
+        {"_claim_names": {"group": "src1"}}                 | groups       | false
+        {}                                                  | groups       | false
+        """)
+    void shouldTellOmittedRolesFromNone(String claims, String name, boolean areOmitted) throws Exception {
+        assertThat(ClaimedRoles.areOmitted(JWTClaimsSet.parse(claims), name)).isEqualTo(areOmitted);
     }
 }
