@@ -29,6 +29,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Examines this machine for a node with these settings that does not run yet. */
 final class MachineExamination {
@@ -69,8 +70,11 @@ final class MachineExamination {
         }
         for (TokenIssuer issuer : config.security().issuers()) {
             try {
+                Consumer<String> ignored = key -> findings.warning(
+                        "the node would ignore a key of " + issuer.issuer() + ": " + key,
+                        "ignore this if the provider signs its tokens with another key");
                 findings.fine("the issuer " + issuer.issuer() + " has "
-                        + KeySource.read(issuer).size() + " keys for tokens");
+                        + KeySource.read(issuer, ignored).size() + " keys for tokens");
             } catch (IOException e) {
                 findings.warning(
                         "the node would accept no tokens of " + issuer.issuer() + ": " + e.getMessage(),

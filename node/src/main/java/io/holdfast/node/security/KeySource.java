@@ -1,10 +1,12 @@
 package io.holdfast.node.security;
 
+import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.holdfast.node.config.TokenIssuer;
 import io.holdfast.pem.PemFile;
+import io.holdfast.text.Printable;
 import io.holdfast.text.TextFile;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -15,7 +17,11 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.text.ParseException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
@@ -29,21 +35,50 @@ public final class KeySource {
 
     private KeySource() {}
 
-    /** @throws IOException with a message for operators */
-    public static JWKSet read(TokenIssuer settings) throws IOException {
+    /**
+     * @param ignored gets a message for operators about each key that is left out
+     * @throws IOException with a message for operators
+     */
+    public static JWKSet read(TokenIssuer settings, Consumer<String> ignored) throws IOException {
         String from = settings.keys();
         try {
             if (from.equals(TokenIssuer.DISCOVER)) {
                 from = settings.issuer().replaceFirst("/$", "") + "/.well-known/openid-configuration";
                 from = discovered(settings.issuer(), JSONObjectUtils.parse(get(from, settings.authority())));
             }
-            return JWKSet.parse(
-                    TokenIssuer.isAddress(from)
-                            ? get(from, settings.authority())
-                            : TextFile.read(Path.of(from), FILE_MEBIBYTES_MAX));
+            String set = TokenIssuer.isAddress(from)
+                    ? get(from, settings.authority())
+                    : TextFile.read(Path.of(from), FILE_MEBIBYTES_MAX);
+            return usable(JSONObjectUtils.parse(set), ignored);
         } catch (IOException | ParseException | GeneralSecurityException | RuntimeException e) {
             throw new IOException("cannot read " + from + ": " + e, e);
         }
+    }
+
+    /** A key that cannot be read does not spoil the others (RFC 7517, 5). */
+    private static JWKSet usable(Map<String, Object> set, Consumer<String> ignored) throws ParseException {
+        List<Object> published = JSONObjectUtils.getJSONArray(set, "keys");
+        if (published == null) {
+            throw new ParseException("it has no list with the name keys", 0);
+        }
+        List<JWK> keys = new ArrayList<>();
+        for (int i = 0; i < published.size(); i++) {
+            try {
+                keys.add(key(published.get(i)));
+            } catch (ParseException | RuntimeException e) {
+                ignored.accept("key " + (i + 1) + " of " + published.size() + ": " + Printable.of(String.valueOf(e.getMessage())));
+            }
+        }
+        return new JWKSet(keys);
+    }
+
+    private static JWK key(@Nullable Object published) throws ParseException {
+        if (!(published instanceof Map<?, ?> members)) {
+            throw new ParseException("it is no JSON object", 0);
+        }
+        Map<String, Object> byName = new HashMap<>();
+        members.forEach((name, value) -> byName.put((String) name, value));
+        return JWK.parse(byName);
     }
 
     /** OpenID Connect Discovery, 4.3. */

@@ -10,6 +10,8 @@ import io.holdfast.v1.ErrorReason;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -44,6 +46,8 @@ final class ProviderKeys implements Closeable {
             CacheBuilder.newBuilder().maximumSize(MISSED_KEPT).build();
 
     private volatile JWKSet keys = new JWKSet();
+    /** How many keys the last read has left out. Only for {@link #reader}. */
+    private int ignored;
     // Guarded by this object. Only for the reads that tokens cause.
     private CompletableFuture<Boolean> asked = CompletableFuture.completedFuture(true);
     private long askedAt;
@@ -60,7 +64,12 @@ final class ProviderKeys implements Closeable {
 
     private boolean read() {
         try {
-            JWKSet found = KeySource.read(settings);
+            List<String> unusable = new ArrayList<>();
+            JWKSet found = KeySource.read(settings, unusable::add);
+            if (unusable.size() != ignored && !unusable.isEmpty()) {
+                LOG.warn("the node ignores {} keys of the issuer {}, such as {}", unusable.size(), settings.issuer(), unusable.getFirst());
+            }
+            ignored = unusable.size();
             if (!found.equals(keys)) {
                 keys = found;
                 LOG.info("the issuer {} has {} keys for tokens", settings.issuer(), found.size());

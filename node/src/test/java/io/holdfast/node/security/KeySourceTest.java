@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.KeyManagerFactory;
@@ -34,6 +35,7 @@ class KeySourceTest {
     private static final String CONFIGURATION = "/.well-known/openid-configuration";
 
     private final List<String> asked = new CopyOnWriteArrayList<>();
+    private final List<String> ignored = new ArrayList<>();
     private HttpServer server;
     private String url;
     private volatile String configuration;
@@ -69,8 +71,8 @@ class KeySourceTest {
         return read(issuer, TokenIssuer.DISCOVER, null);
     }
 
-    private static JWKSet read(String issuer, String keys, Path authority) throws IOException {
-        return KeySource.read(new TokenIssuer(issuer, keys, authority, "holdfast", "sub", "", "", "", Duration.ZERO));
+    private JWKSet read(String issuer, String keys, Path authority) throws IOException {
+        return KeySource.read(new TokenIssuer(issuer, keys, authority, "holdfast", "sub", "", "", "", Duration.ZERO), ignored::add);
     }
 
     @Test
@@ -102,6 +104,16 @@ class KeySourceTest {
 
         assertThat(read(url, url + "/keys", authority).size()).isOne();
         assertThatThrownBy(() -> read(url, url + "/keys", null)).hasMessageContaining("SSLHandshakeException");
+    }
+
+    @Test
+    void shouldReportTheKeysThatItIgnores(@TempDir Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("keys.json"), "{\"keys\": [7]}");
+        assertThat(read(url, file.toString(), null).size()).isZero();
+        assertThat(ignored).containsExactly("key 1 of 1: it is no JSON object");
+
+        Files.writeString(file, "{\"error\": \"try later\"}");
+        assertThatThrownBy(() -> read(url, file.toString(), null)).hasMessageContaining("no list with the name keys");
     }
 
     @Test

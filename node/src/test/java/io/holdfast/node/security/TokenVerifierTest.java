@@ -15,6 +15,7 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -150,6 +152,18 @@ class TokenVerifierTest {
         assertThat(holderOf(signedWithItsId(key).serialize())).isNotNull();
         assertThat(holderOf(signedWithItsId(withoutId).serialize())).isNotNull();
         assertThat(holderOf(signedWithItsId(forEncryption).serialize())).isNull();
+    }
+
+    @Test
+    void shouldIgnoreKeysThatItCannotRead() throws Exception {
+        Map<String, Object> contradictory = newKey().toPublicJWK().toJSONObject();
+        contradictory.putAll(Map.of("use", "sig", "key_ops", List.of("encrypt")));
+        verifier.close();
+        Files.writeString(keys, """
+            {"keys": [{"kty": "RSA", "kid": "without n"}, %s, null, "text", %s]}""".formatted(JSONObjectUtils.toJSONString(contradictory), key.toPublicJWK()));
+        verifier = verifier("https://id.example", "sub", "", "");
+
+        assertThat(holderOf(signedWithItsId(key).serialize())).isNotNull();
     }
 
     @Test
