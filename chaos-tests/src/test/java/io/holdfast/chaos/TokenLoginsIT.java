@@ -52,6 +52,7 @@ import java.util.stream.IntStream;
 import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.pulsar.client.api.AuthenticationFactory;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.junit.jupiter.api.AfterAll;
@@ -261,6 +262,68 @@ class TokenLoginsIT extends HealthyCluster {
         assertThat(may(second.sign("listed", tooMany), Action.CONSUME))
                 .as("a user that was created by hand")
                 .isTrue();
+    }
+
+    @Test
+    void shouldTakeATokenBesideAUserName() throws Exception {
+        provider.addClient("named", LONG, List.of(WRITERS));
+        String token = provider.token("named");
+        assertThat(may(token, Action.PUBLISH)).isTrue();
+        try (HoldfastClient own = HoldfastClient.connect(ClientSettings.builder(cluster.address(1))
+                .credentials(Credentials.password("admin", token))
+                .plaintextLogin(true)
+                .build())) {
+            assertThat(own.topics().list()).isNotEmpty();
+            assertThatThrownBy(() -> own.security().users()).hasMessageContaining(PREFIX + "named");
+        }
+        com.rabbitmq.client.ConnectionFactory rabbit = new com.rabbitmq.client.ConnectionFactory();
+        rabbit.setUri("amqp://any:" + token + "@" + cluster.amqpAddress(1));
+        rabbit.newConnection().close();
+        try (StompWire stomp = new StompWire(cluster.stompAddress(2), SocketFactory.getDefault())) {
+            stomp.connect("login:any", "passcode:" + token);
+        }
+        assertThat(mqttAnswer("device", "urn:any", token)).isZero();
+        io.nats.client.Nats.connect(io.nats.client.Options.builder()
+                        .server(cluster.natsAddress(1))
+                        .userInfo("any", token)
+                        .connectionTimeout(PATIENCE)
+                        .build())
+                .close();
+        started(new org.apache.activemq.ActiveMQConnectionFactory("tcp://" + cluster.openWireAddress(2))
+                        .createConnection("any", token))
+                .close();
+        try (Admin kafka = Admin.create(Map.of(
+                "bootstrap.servers", cluster.kafkaAddresses(),
+                "security.protocol", "SASL_PLAINTEXT",
+                "sasl.mechanism", "PLAIN",
+                "sasl.jaas.config", PlainLoginModule.class.getName() + " required username=\"any\" password=\"" + token + "\";"))) {
+            assertThat(kafka.listTopics().names().get()).contains("orders");
+        }
+    }
+
+    /** The reason code of CONNACK. */
+    private static int mqttAnswer(String clientId, String user, String token) throws Exception {
+        try (MqttDialogue device = new MqttDialogue(cluster.mqttAddress(3), SocketFactory.getDefault())) {
+            device.send("10 'MQTT 05 c2 0000 [ ] '" + clientId + " '" + user + " " + MqttDialogue.string(token));
+            return Integer.parseInt(device.next().substring(4, 6), 16);
+        }
+    }
+
+    @Test
+    void shouldOpenNoSessionThatOutlastsAToken() throws Exception {
+        provider.addClient("browser", LONG, List.of(WRITERS));
+        String token = provider.token("browser");
+        assertThat(may(token, Action.PUBLISH)).isTrue();
+        HttpRequest login = HttpRequest.newBuilder(
+                        URI.create(cluster.httpUrl(1).replace("https:", "http:") + "/v1/session"))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"user\": \"any\", \"password\": \"" + token + "\"}"))
+                .build();
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            HttpResponse<String> answer = http.send(login, HttpResponse.BodyHandlers.ofString());
+            assertThat(answer.statusCode()).isEqualTo(401);
+            assertThat(answer.body()).contains("as token, not as password");
+        }
     }
 
     @Test

@@ -118,8 +118,16 @@ public final class Logins {
         access.checkKnown(caller);
     }
 
-    /** A token for a user who has sent the right password. Only if logins {@link #areRequired}. */
+    /**
+     * A token for a user who has sent the right password. Only if logins {@link #areRequired}.
+     *
+     * @throws Refusal if the caller has sent an API key or a token in its place, which the session would outlast
+     */
     public String newSession(Caller caller) {
+        if (!caller.knowsPassword()) {
+            throw Refusal.of(
+                    ErrorReason.ERROR_REASON_UNAUTHENTICATED, "send an API key or a token as token, not as password");
+        }
         return Objects.requireNonNull(sessions).create(caller.principal().name());
     }
 

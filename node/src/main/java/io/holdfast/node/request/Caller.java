@@ -31,9 +31,19 @@ public record Caller(Principal principal, BooleanSupplier isProven, long expires
      * @param user the row whose password was checked
      */
     public static Caller withPassword(UserRow user, ClusterState state) {
-        return new Caller(Principal.ofUser(user.getName()), () -> {
+        return new Caller(Principal.ofUser(user.getName()), new Password(user, state));
+    }
+
+    /** Whether the proof is the user's password. */
+    public boolean knowsPassword() {
+        return isProven instanceof Password;
+    }
+
+    private record Password(UserRow user, ClusterState state) implements BooleanSupplier {
+        @Override
+        public boolean getAsBoolean() {
             UserRow now = state.image().users().get(user.getName());
             return now != null && now.getCredentialsList().equals(user.getCredentialsList());
-        });
+        }
     }
 }

@@ -17,18 +17,18 @@ import io.holdfast.node.tls.CertificateNames;
 import io.holdfast.v1.ErrorReason;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies clients by a password ({@code authorization: Basic}), an API key or a token of an identity provider
- * ({@code authorization: Bearer}), or else by their certificate. Any thread.
+ * ({@code authorization: Bearer}, or in place of a password), or else by their certificate. Any thread.
  */
 public final class UserAuthenticator implements Authenticator {
     private static final String BASIC = "Basic ";
@@ -103,27 +103,30 @@ public final class UserAuthenticator implements Authenticator {
             return tls == null ? Caller.ANONYMOUS : byCertificate(holderOf(tls));
         }
         if (hasScheme(authorization, BASIC)) {
-            return byPassword(from, authorization);
+            return byBasic(from, authorization);
         }
         if (hasScheme(authorization, BEARER)) {
-            String secret = bearerOf(authorization);
-            ApiKeys.Match match = findKey(secret);
-            if (match != null) {
-                long expiresMs = match.key().getExpiresMs();
-                return new Caller(
-                        Principal.ofUser(match.user().getName()),
-                        () -> findKey(secret) != null,
-                        expiresMs == 0 ? Caller.NEVER : expiresMs);
-            }
-            if (sessions != null && secret.startsWith(Sessions.PREFIX)) {
-                return bySession(sessions, secret);
-            }
-            if (tokens != null && !secret.startsWith(ApiKeys.PREFIX)) {
-                return tokens.logIn(secret);
-            }
-            throw wrong("the API key or token is wrong, or has expired");
+            return bySecret(bearerOf(authorization));
         }
         throw wrong("the authorization must begin with 'Basic ' or 'Bearer '");
+    }
+
+    private Caller bySecret(String secret) {
+        ApiKeys.Match match = findKey(secret);
+        if (match != null) {
+            long expiresMs = match.key().getExpiresMs();
+            return new Caller(
+                    Principal.ofUser(match.user().getName()),
+                    () -> findKey(secret) != null,
+                    expiresMs == 0 ? Caller.NEVER : expiresMs);
+        }
+        if (sessions != null && secret.startsWith(Sessions.PREFIX)) {
+            return bySession(sessions, secret);
+        }
+        if (tokens != null && !secret.startsWith(ApiKeys.PREFIX)) {
+            return tokens.logIn(secret);
+        }
+        throw wrong("the API key or token is wrong, or has expired");
     }
 
     /** @param tls null if the connection is not encrypted */
@@ -132,15 +135,24 @@ public final class UserAuthenticator implements Authenticator {
     }
 
     public boolean mustHash(String authorization) {
-        return hasScheme(authorization, BASIC) && remembered(authorization) == null;
+        return hasScheme(authorization, BASIC) && remembered(authorization) == null && !mayAskProvider(authorization);
     }
 
     public boolean mayAskProvider(String authorization) {
-        if (tokens == null || !hasScheme(authorization, BEARER)) {
-            return false;
+        String secret = tokens == null ? null : secretOf(authorization);
+        return secret != null && !secret.startsWith(ApiKeys.PREFIX) && !secret.startsWith(Sessions.PREFIX);
+    }
+
+    private static @Nullable String secretOf(String authorization) {
+        if (hasScheme(authorization, BEARER)) {
+            return bearerOf(authorization);
         }
-        String secret = bearerOf(authorization);
-        return !secret.startsWith(ApiKeys.PREFIX) && !secret.startsWith(Sessions.PREFIX);
+        BasicLogin login = hasScheme(authorization, BASIC) ? basicOf(authorization) : null;
+        return login == null ? null : login.secret();
+    }
+
+    private static @Nullable BasicLogin basicOf(String authorization) {
+        return BasicLogin.decode(authorization.substring(BASIC.length()));
     }
 
     private static String bearerOf(String authorization) {
@@ -208,50 +220,97 @@ public final class UserAuthenticator implements Authenticator {
         return Hashing.sha256().hashString(text, UTF_8);
     }
 
-    private Caller byPassword(String from, String authorization) {
+    /**
+     * A valid API key or token logs in its own user, whatever the name is, unless it is the password of the named user. It is no guess, so
+     * it neither waits for wrong passwords nor changes their count.
+     */
+    private Caller byBasic(String from, String authorization) {
         UserRow known = remembered(authorization);
         if (known != null) {
             return Caller.withPassword(known, state);
         }
-        String name;
-        String password;
-        try {
-            String pair = new String(
-                    Base64.getDecoder()
-                            .decode(authorization.substring(BASIC.length()).strip()),
-                    UTF_8);
-            int colon = pair.indexOf(':');
-            name = pair.substring(0, Math.max(0, colon));
-            password = pair.substring(colon + 1);
-        } catch (IllegalArgumentException e) {
+        BasicLogin login = basicOf(authorization);
+        if (login == null) {
             throw wrong("'Basic ' must be followed by USER:PASSWORD in Base64");
         }
-        UserRow user = state.image().users().get(name);
-        HashCode attempt = hash(from + " " + authorization);
-        long version = user == null ? 0 : user.getVersion();
-        if (Objects.equals(wrong.getIfPresent(attempt), version)) {
-            throw wrong(WRONG_PASSWORD);
+        Attempt attempt = new Attempt(from, authorization, login);
+        String secret = login.secret();
+        if (secret == null) {
+            return attempt.counted(() -> wrong(WRONG_PASSWORD));
         }
-        wrongPasswords.check(from, name);
-        if (!checks.tryAcquire()) {
-            throw Refusal.later(
-                    ErrorReason.ERROR_REASON_OVERLOADED,
-                    "try again in a moment: the node checks other passwords",
-                    CHECK_AGAIN);
-        }
+        Caller holder;
         try {
-            // Also checks a password for an unknown user, so that the response time does not reveal which users exist.
-            boolean isRight = Passwords.matches(password, user == null ? List.of() : user.getCredentialsList());
-            if (!isRight || user == null) {
-                wrongPasswords.wrong(from, name);
-                wrong.put(attempt, version);
-                throw wrong(WRONG_PASSWORD);
-            }
-        } finally {
-            checks.release();
+            holder = bySecret(secret);
+        } catch (Refusal refused) {
+            return attempt.counted(() -> refused);
         }
-        wrongPasswords.right(from, name);
-        right.put(hash(authorization), user);
-        return Caller.withPassword(user, state);
+        Caller named = attempt.userHasPassword() && !attempt.wasWrong() ? attempt.check() : null;
+        return named == null ? holder : named;
+    }
+
+    /** A password that the node does not remember as right. */
+    private final class Attempt {
+        private final String from;
+        private final String authorization;
+        private final BasicLogin login;
+        private final @Nullable UserRow user;
+        private final long version;
+        private final HashCode id;
+
+        Attempt(String from, String authorization, BasicLogin login) {
+            this.from = from;
+            this.authorization = authorization;
+            this.login = login;
+            this.user = state.image().users().get(login.name());
+            this.version = user == null ? 0 : user.getVersion();
+            this.id = hash(from + " " + authorization);
+        }
+
+        boolean userHasPassword() {
+            return user != null && user.getCredentialsCount() > 0;
+        }
+
+        boolean wasWrong() {
+            return Objects.equals(wrong.getIfPresent(id), version);
+        }
+
+        /** Checks it as a possible guess. */
+        Caller counted(Supplier<Refusal> ifWrong) {
+            if (wasWrong()) {
+                throw ifWrong.get();
+            }
+            wrongPasswords.check(from, login.name());
+            Caller named = check();
+            if (named == null) {
+                wrongPasswords.wrong(from, login.name());
+                throw ifWrong.get();
+            }
+            wrongPasswords.right(from, login.name());
+            return named;
+        }
+
+        /** Null if it is wrong. */
+        @Nullable
+        Caller check() {
+            if (!checks.tryAcquire()) {
+                throw Refusal.later(
+                        ErrorReason.ERROR_REASON_OVERLOADED,
+                        "try again in a moment: the node checks other passwords",
+                        CHECK_AGAIN);
+            }
+            try {
+                // Also checks a password for an unknown user, so that the response time does not reveal which users exist.
+                boolean isRight =
+                        Passwords.matches(login.password(), user == null ? List.of() : user.getCredentialsList());
+                if (!isRight || user == null) {
+                    wrong.put(id, version);
+                    return null;
+                }
+                right.put(hash(authorization), user);
+                return Caller.withPassword(user, state);
+            } finally {
+                checks.release();
+            }
+        }
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.metadata.MetadataCommands;
 import io.holdfast.consensus.metadata.MetadataImage;
+import io.holdfast.internal.v1.ApiKeyRow;
 import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.MetadataReply;
 import io.holdfast.internal.v1.PutUserCommand;
@@ -16,6 +17,7 @@ import io.holdfast.node.request.Caller;
 import io.holdfast.v1.ErrorReason;
 import java.io.IOException;
 import java.util.Base64;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,7 +29,7 @@ class UserAuthenticatorTest {
 
     private final ClusterState state = new ClusterState("cluster", 1);
     private final UserAuthenticator authenticator =
-            new UserAuthenticator(state, null, null, false, System::currentTimeMillis);
+            new UserAuthenticator(state, null, null, false, () -> 1);
     private MetadataImage image = MetadataImage.EMPTY;
     private SSLSession tls;
 
@@ -39,11 +41,23 @@ class UserAuthenticatorTest {
     }
 
     private void setPassword(String user, String password) throws IOException {
-        UserRow row = UserRow.newBuilder()
+        put(UserRow.newBuilder()
                 .setName(user)
                 .addAllCredentials(Passwords.store(password))
-                .build();
-        UserRow before = image.users().get(user);
+                .build());
+    }
+
+    private String createKey(String user) throws IOException {
+        ApiKeys.Created key = ApiKeys.create(user);
+        put(UserRow.newBuilder()
+                .setName(user)
+                .addApiKeys(ApiKeyRow.newBuilder().setKeyId(key.id()).setSecretHash(key.hash()))
+                .build());
+        return key.secret();
+    }
+
+    private void put(UserRow row) throws IOException {
+        UserRow before = image.users().get(row.getName());
         image = MetadataCommands.apply(
                 image,
                 image.version() + 1,
@@ -84,6 +98,34 @@ class UserAuthenticatorTest {
         }
         refuse("anna", "new", ErrorReason.ERROR_REASON_OVERLOADED);
         assertThat(logIn("bert", "secret").principal().name()).isEqualTo("bert");
+    }
+
+    @Test
+    void shouldTakeAnApiKeyBesideAnyName() throws IOException {
+        String key = createKey("urn:robot");
+        for (String name : List.of("", "urn:robot", "anna", "unknown")) {
+            assertThat(logIn(name, key).principal().name()).as(name).isEqualTo("urn:robot");
+        }
+        refuse("anna", key + "0", ErrorReason.ERROR_REASON_UNAUTHENTICATED);
+    }
+
+    @Test
+    void shouldKeepPasswordsThatLookLikeKeysOrTokens() throws IOException {
+        for (String password : List.of(createKey("robot"), "holdfast_2027", "eyJhbGciOiJ9.eyJzdWIiOiJ9.c2ln")) {
+            setPassword("anna", password);
+            assertThat(logIn("anna", password).principal().name()).isEqualTo("anna");
+        }
+    }
+
+    @Test
+    void shouldCountGuessesThatLookLikeKeysButNoValidKey() throws IOException {
+        String key = createKey("robot");
+        for (int i = 0; i < WrongPasswords.ALLOWED; i++) {
+            assertThat(logIn("anna", createKey("robot" + i)).principal().name()).isEqualTo("robot" + i);
+            refuse("anna", "holdfast_guess" + i, ErrorReason.ERROR_REASON_UNAUTHENTICATED);
+        }
+        assertThat(logIn("anna", key).principal().name()).isEqualTo("robot");
+        refuse("anna", "new", ErrorReason.ERROR_REASON_OVERLOADED);
     }
 
     @Test
