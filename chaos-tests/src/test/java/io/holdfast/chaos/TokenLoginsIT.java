@@ -441,6 +441,8 @@ class TokenLoginsIT extends HealthyCluster {
                         .build()),
                 () -> started(new org.apache.activemq.ActiveMQConnectionFactory("tcp://" + cluster.openWireAddress(2))
                         .createConnection("", token)),
+                () -> started(new org.apache.qpid.jms.JmsConnectionFactory("amqp://" + cluster.amqpAddress(3))
+                        .createConnection("any", token)),
                 () -> {
                     NsqSocket socket = new NsqSocket(cluster.nsqAddress(3), PATIENCE);
                     assertThat(socket.ask("AUTH\n" + NsqSocket.sized(token))).contains("identity");

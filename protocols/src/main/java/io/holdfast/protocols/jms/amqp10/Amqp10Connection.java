@@ -12,6 +12,7 @@ import io.holdfast.protocols.jms.AmqpNesting;
 import io.holdfast.protocols.jms.AmqpValues;
 import io.holdfast.protocols.jms.JmsContext;
 import io.holdfast.protocols.jms.JmsSession;
+import io.holdfast.protocols.jms.LibraryField;
 import io.holdfast.record.DeclaredNames;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -27,6 +28,7 @@ import org.apache.qpid.protonj2.engine.Connection;
 import org.apache.qpid.protonj2.engine.ConnectionState;
 import org.apache.qpid.protonj2.engine.Engine;
 import org.apache.qpid.protonj2.engine.EngineFactory;
+import org.apache.qpid.protonj2.engine.impl.ProtonEngineConfiguration;
 import org.apache.qpid.protonj2.types.Symbol;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
 import org.apache.qpid.protonj2.types.transport.Close;
@@ -49,6 +51,9 @@ final class Amqp10Connection implements CommandConnection.Protocol {
     /** The first one with the addresses that a node takes. RabbitMQ's clients refuse an older one, and expect more of a newer one. */
     private static final String RABBITMQ_VERSION = "4.0.0";
 
+    private static final LibraryField INBOUND_BYTES_MAX =
+            new LibraryField(ProtonEngineConfiguration.class, "effectiveMaxInboundFrameSize");
+
     private final CommandConnection connection;
     private final JmsContext shared;
     private final BooleanSupplier isDraining;
@@ -64,6 +69,8 @@ final class Amqp10Connection implements CommandConnection.Protocol {
         engine = usesSasl ? EngineFactory.PROTON.createEngine() : EngineFactory.PROTON.createNonSaslEngine();
         if (usesSasl) {
             engine.saslDriver().setMaxFrameSize(LOGIN_BYTES_MAX);
+            // protonj2 applies that setting only after the login, and takes 512 bytes until then.
+            INBOUND_BYTES_MAX.set(engine.configuration(), (long) LOGIN_BYTES_MAX);
             engine.saslDriver().server().setListener(new Amqp10Sasl(connection));
         }
         String name = "holdfast-" + shared.gateway().catalog().nodeId();
@@ -84,6 +91,11 @@ final class Amqp10Connection implements CommandConnection.Protocol {
                         name))
                 .openHandler(opened -> open())
                 .closeHandler(closed -> closeAsAsked());
+    }
+
+    /** Fails unless this version of protonj2 has the field. */
+    static void checkLibrary() {
+        // The first call of a method initializes the class.
     }
 
     private void write(ProtonBuffer frame) {

@@ -21,6 +21,7 @@ public final class Amqp10Gateway implements CommandGateway {
 
     public Amqp10Gateway(JmsContext shared, CommandGateway older) {
         UnsettledDeliveries.checkLibrary();
+        Amqp10Connection.checkLibrary();
         this.shared = shared;
         this.older = older;
         connections = new OpenConnections<>(shared.metrics().connections());
