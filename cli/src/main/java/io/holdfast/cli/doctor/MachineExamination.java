@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -211,7 +212,7 @@ final class MachineExamination {
                 return;
             }
             int colon = address.lastIndexOf(':');
-            try (Socket socket = new Socket()) {
+            try (Socket socket = new Socket(Proxy.NO_PROXY)) {
                 socket.connect(
                         new InetSocketAddress(
                                 address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))),

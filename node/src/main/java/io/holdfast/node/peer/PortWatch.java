@@ -3,6 +3,7 @@ package io.holdfast.node.peer;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.util.function.BooleanSupplier;
 
@@ -22,7 +23,7 @@ public final class PortWatch {
      */
     public static boolean isDeserted(InetSocketAddress target, BooleanSupplier isBack) {
         for (int look = 0; look < LOOKS && !isBack.getAsBoolean(); look++) {
-            try (Socket socket = new Socket()) {
+            try (Socket socket = new Socket(Proxy.NO_PROXY)) {
                 socket.connect(target, CONNECT_MS);
             } catch (ConnectException e) {
                 return true;
