@@ -327,6 +327,24 @@ class TokenLoginsIT extends HealthyCluster {
     }
 
     @Test
+    void shouldRefuseATokenOfTwiceTheLimitAsALogin() throws Exception {
+        String large = "x".repeat(30_000);
+        assertRefused(large, "more than 15000 characters");
+        assertThat(status(cluster.httpUrl(1).replace("https:", "http:") + "/v1/topics", large))
+                .isEqualTo(401);
+        assertThatThrownBy(() -> started(new org.apache.activemq.ActiveMQConnectionFactory(
+                                "tcp://" + cluster.openWireAddress(2))
+                        .createConnection("", large)))
+                .isInstanceOf(jakarta.jms.JMSSecurityException.class);
+        assertThatThrownBy(() -> started(new org.apache.qpid.jms.JmsConnectionFactory("amqp://" + cluster.amqpAddress(3))
+                        .createConnection("any", large)))
+                .isInstanceOf(jakarta.jms.JMSSecurityException.class);
+        try (NsqSocket socket = new NsqSocket(cluster.nsqAddress(3), PATIENCE)) {
+            assertThat(socket.ask("AUTH\n" + NsqSocket.sized(large))).contains("E_AUTH_FAILED");
+        }
+    }
+
+    @Test
     void shouldRefuseWrongTokensAndCreateNothing() throws Exception {
         Set<String> before = users().keySet();
         provider.addClient("late", Duration.ofSeconds(1), List.of(WRITERS));

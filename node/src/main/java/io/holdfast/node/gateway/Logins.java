@@ -10,6 +10,7 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.request.AccessControl;
 import io.holdfast.node.request.Caller;
 import io.holdfast.node.security.Sessions;
+import io.holdfast.node.security.TokenLogins;
 import io.holdfast.node.security.UserAuthenticator;
 import io.holdfast.v1.ErrorReason;
 import java.time.Duration;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /** Checks the credentials that the clients of gateways send. All protocols share the count of wrong passwords. Any thread. */
 public final class Logins {
     public static final Duration SESSION_DURATION = Sessions.DURATION;
+
+    /** Each port takes a login of this size. */
+    public static final int BYTES_MAX = TokenLogins.LOGIN_BYTES_MAX;
 
     private final ClusterState state;
     private final AccessControl access;

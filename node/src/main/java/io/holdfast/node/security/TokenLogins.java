@@ -31,7 +31,11 @@ import org.slf4j.LoggerFactory;
 
 /** Logs clients in with the tokens of identity providers. Any thread; a login can wait for up to some seconds. */
 public final class TokenLogins implements Closeable {
-    /** A token of this size fits into the login of each protocol. */
+    /**
+     * Each port takes a login of this size. So a token fits in Base64 too, and one of twice its limit gets a refusal that names the cause.
+     */
+    public static final int LOGIN_BYTES_MAX = 32 << 10;
+
     private static final int TOKEN_CHARACTERS_MAX = 15_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(TokenLogins.class);

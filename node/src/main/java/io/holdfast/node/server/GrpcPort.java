@@ -13,6 +13,7 @@ import io.holdfast.node.config.NodeConfig;
 import io.holdfast.node.config.Setting;
 import io.holdfast.node.request.ConnectionMemory;
 import io.holdfast.node.request.InboundMemory;
+import io.holdfast.node.security.TokenLogins;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslContext;
@@ -91,7 +92,7 @@ final class GrpcPort implements Closeable {
                 .executor(isForNodes ? MoreExecutors.directExecutor() : executor)
                 .callExecutor(this::executorOf)
                 .maxInboundMessageSize(requestBytesMax)
-                .maxInboundMetadataSize(16 << 10)
+                .maxInboundMetadataSize(TokenLogins.LOGIN_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(isForNodes ? Integer.MAX_VALUE : CALLS_PER_CLIENT_CONNECTION_MAX)
                 .flowControlWindow(4 << 20)
                 .handshakeTimeout(10, TimeUnit.SECONDS)

@@ -3,6 +3,7 @@ package io.holdfast.protocols.nats;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.node.gateway.Logins;
 import io.holdfast.protocols.nats.jetstream.JetStream;
 import io.holdfast.subject.InvalidSubjectException;
 import io.holdfast.subject.Subject;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class NatsParser {
     static final int LINE_BYTES_MAX = 4_096;
     /** A token of an identity provider can be longer than other lines. */
-    static final int CONNECT_BYTES_MAX = 16 << 10;
+    static final int CONNECT_BYTES_MAX = Logins.BYTES_MAX;
 
     static final int SID_BYTES_MAX = 64;
 

@@ -6,6 +6,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import io.holdfast.node.gateway.Logins;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -19,7 +20,6 @@ record NsqCommand(List<String> words, ByteString body) {
     static final int MESSAGES_MAX = 100_000;
     static final long DELAY_MS_MAX = 3_600_000;
     private static final int LINE_BYTES_MAX = 512;
-    private static final int LOGIN_BYTES_MAX = 16 << 10;
 
     /** Passes on the first command, if it is whole. Returns what {@link CommandConnection.Protocol#read} returns. */
     static int read(ByteBuf in, Consumer<NsqCommand> handler) {
@@ -36,7 +36,7 @@ record NsqCommand(List<String> words, ByteString body) {
         int bytesMax = switch (name) {
             case "PUB", "DPUB" -> MESSAGE_BYTES_MAX;
             case "MPUB" -> BODY_BYTES_MAX;
-            case "IDENTIFY", "AUTH" -> LOGIN_BYTES_MAX;
+            case "IDENTIFY", "AUTH" -> Logins.BYTES_MAX;
             default -> 0;
         };
         int head = length + 1 + (bytesMax == 0 ? 0 : Integer.BYTES);

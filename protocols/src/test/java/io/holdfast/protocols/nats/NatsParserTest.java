@@ -135,8 +135,8 @@ class NatsParserTest {
         assertThat(parse("PUB a 501\r\n")).containsExactly("error Maximum Payload Violation");
         assertThat(parse("HPUB a 1 4294967297\r\n")).containsExactly("error Maximum Payload Violation");
         assertThat(parse("SUB " + "a".repeat(4_096))).containsExactly("error maximum control line exceeded");
-        assertThat(parse("CONNECT " + " ".repeat(10_000) + "{}\r\n")).containsExactly("connect null");
-        assertThat(parse("CONNECT " + " ".repeat(20_000))).containsExactly("error maximum control line exceeded");
+        assertThat(parse("CONNECT " + " ".repeat(30_000) + "{}\r\n")).containsExactly("connect null");
+        assertThat(parse("CONNECT " + " ".repeat(40_000))).containsExactly("error maximum control line exceeded");
         assertThat(parse("SUB a " + "1".repeat(65) + "\r\n")).containsExactly("error Parser Error");
     }
 

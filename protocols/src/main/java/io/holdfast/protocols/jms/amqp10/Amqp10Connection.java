@@ -7,6 +7,7 @@ import com.google.common.primitives.Longs;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.CommandConnection;
+import io.holdfast.node.gateway.Logins;
 import io.holdfast.node.message.HeldMessage.Verdict;
 import io.holdfast.protocols.jms.AmqpNesting;
 import io.holdfast.protocols.jms.AmqpValues;
@@ -39,7 +40,6 @@ import org.jspecify.annotations.Nullable;
 /** Gives the frames of one client to the engine of protonj2, one at a time, and opens and closes the connection. On the event loop. */
 final class Amqp10Connection implements CommandConnection.Protocol {
     private static final int FRAME_BYTES_MAX = 128 << 10;
-    private static final int LOGIN_BYTES_MAX = 16 << 10;
     private static final int MAGIC = 0x414d5150;
     private static final int SESSIONS_MAX = 2_048;
     private static final int ENGINE_BYTES = 16 << 10;
@@ -68,9 +68,9 @@ final class Amqp10Connection implements CommandConnection.Protocol {
         this.isDraining = isDraining;
         engine = usesSasl ? EngineFactory.PROTON.createEngine() : EngineFactory.PROTON.createNonSaslEngine();
         if (usesSasl) {
-            engine.saslDriver().setMaxFrameSize(LOGIN_BYTES_MAX);
+            engine.saslDriver().setMaxFrameSize(Logins.BYTES_MAX);
             // protonj2 applies that setting only after the login, and takes 512 bytes until then.
-            INBOUND_BYTES_MAX.set(engine.configuration(), (long) LOGIN_BYTES_MAX);
+            INBOUND_BYTES_MAX.set(engine.configuration(), (long) Logins.BYTES_MAX);
             engine.saslDriver().server().setListener(new Amqp10Sasl(connection));
         }
         String name = "holdfast-" + shared.gateway().catalog().nodeId();
@@ -129,7 +129,7 @@ final class Amqp10Connection implements CommandConnection.Protocol {
         }
         int start = arrived.getInt(arrived.readerIndex());
         int size = start == MAGIC && links == null ? Long.BYTES : start;
-        int bytesMax = links == null ? LOGIN_BYTES_MAX : FRAME_BYTES_MAX;
+        int bytesMax = links == null ? Logins.BYTES_MAX : FRAME_BYTES_MAX;
         if (size < EMPTY_FRAME.length || size > bytesMax) {
             fail(Amqp10Errors.of(
                     ConnectionError.FRAMING_ERROR,

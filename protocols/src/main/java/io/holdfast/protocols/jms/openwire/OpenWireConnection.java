@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the frames of one client of OpenWire, logs it in, and gives the further commands to its session. On the event loop. */
 final class OpenWireConnection implements CommandConnection.Protocol {
-    private static final int LOGIN_BYTES_MAX = 16 << 10;
     private static final long SILENCE_MS = 30_000;
     private static final long SILENCE_MS_MIN = 300;
     private static final int BEATS_PER_SILENCE = 3;
@@ -75,7 +74,7 @@ final class OpenWireConnection implements CommandConnection.Protocol {
             return 0;
         }
         long size = Integer.BYTES + arrived.getUnsignedInt(arrived.readerIndex());
-        int bytesMax = session == null ? LOGIN_BYTES_MAX : shared.messageBytesMax();
+        int bytesMax = session == null ? Logins.BYTES_MAX : shared.messageBytesMax();
         try {
             if (size - Integer.BYTES > bytesMax) {
                 throw Refusal.invalid("send frames of at most " + bytesMax + " bytes, not " + size);
