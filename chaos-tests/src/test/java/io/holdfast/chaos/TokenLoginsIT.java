@@ -345,6 +345,19 @@ class TokenLoginsIT extends HealthyCluster {
     }
 
     @Test
+    void shouldGiveARoleWithSlashesItsClientIdsOfMqtt() throws Exception {
+        grant("k8s./shop/eu", Action.CONSUME, ResourceType.TOPIC, "orders");
+        second.addClient("till", LONG, List.of());
+        String token = second.sign("till", Map.of("groups", List.of("/shop/eu")));
+        assertThat(may(token, Action.CONSUME)).isTrue();
+
+        assertThat(mqttAnswer("role:k8s./shop/eu/till/1", "", token)).isZero();
+        for (String ofOthers : List.of("role:k8s./shop/till", "role:k8s./shop/europe/till", "role:k8s./shop/eu")) {
+            assertThat(mqttAnswer(ofOthers, "", token)).as(ofOthers).isEqualTo(0x87);
+        }
+    }
+
+    @Test
     void shouldRefuseWrongTokensAndCreateNothing() throws Exception {
         Set<String> before = users().keySet();
         provider.addClient("late", Duration.ofSeconds(1), List.of(WRITERS));

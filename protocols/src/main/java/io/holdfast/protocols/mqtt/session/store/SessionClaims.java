@@ -21,11 +21,13 @@ import io.holdfast.protocols.mqtt.session.client.Will;
 import io.holdfast.v1.ErrorReason;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 
 /**
  * Claims MQTT sessions for the connections of this node, and releases them for newer connections. A connection that has the session is asked
@@ -94,12 +96,20 @@ final class SessionClaims {
 
     /** Any other free client id goes to the first user who takes it. */
     private void checkNotReserved(RequestContext context, String clientId) {
-        int end = clientId.startsWith(Users.ROLE) ? clientId.indexOf('/') : -1;
-        if (end > 0 && !node.access().hasRole(context.principal(), clientId.substring(Users.ROLE.length(), end))) {
+        List<String> roles = reservingRoles(clientId);
+        if (!roles.isEmpty() && roles.stream().noneMatch(role -> node.access().hasRole(context.principal(), role))) {
             String reason = "use another client id: '" + clientId + "' is reserved for the users of that role";
             node.access().auditRefusal(context, "Connect", reason);
             throw Refusal.of(ErrorReason.ERROR_REASON_PERMISSION_DENIED, reason);
         }
+    }
+
+    /** The name of a role can have slashes, so it can end at each slash of {@code role:ROLE/NAME}. */
+    private static List<String> reservingRoles(String clientId) {
+        return IntStream.range(0, clientId.startsWith(Users.ROLE) ? clientId.length() : 0)
+                .filter(end -> clientId.charAt(end) == '/')
+                .mapToObj(end -> clientId.substring(Users.ROLE.length(), end))
+                .toList();
     }
 
     private SessionClaim terms(RequestContext context, SessionRequest request) {
