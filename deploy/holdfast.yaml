@@ -297,6 +297,8 @@ security:
     authority: ""
     # Audience that a token must have. If a token has a type, it must be JWT, at+jwt or JOSE.
     audience: holdfast
+    # Claim that must list the audience. For the access tokens of Amazon Cognito, which have no aud, use scope or client_id.
+    audience-claim: aud
     # Claim with the name of the user. With email, the node refuses a token whose email_verified is false.
     user-claim: sub
     # Text that the node puts before the names of users and roles from a token. Each provider needs its own. Empty: a token logs in as

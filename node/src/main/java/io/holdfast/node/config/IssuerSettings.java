@@ -70,6 +70,7 @@ final class IssuerSettings {
                 read.text(Setting.SECURITY_TOKENS_KEYS),
                 authority.isEmpty() ? null : Path.of(authority),
                 read.text(Setting.SECURITY_TOKENS_AUDIENCE),
+                read.text(Setting.SECURITY_TOKENS_AUDIENCE_CLAIM),
                 read.text(Setting.SECURITY_TOKENS_USER_CLAIM),
                 read.text(Setting.SECURITY_TOKENS_USER_PREFIX),
                 read.text(Setting.SECURITY_TOKENS_ROLES_CLAIM),
@@ -77,9 +78,10 @@ final class IssuerSettings {
                 read.duration(Setting.SECURITY_TOKENS_CLOCK_SKEW));
         if (one.issuer().isEmpty()
                 || one.audience().isEmpty()
+                || one.audienceClaim().isEmpty()
                 || one.userClaim().isEmpty()) {
             throw new ConfigException(
-                    "set " + section + "issuer, audience and user-claim, which determine the accepted tokens");
+                    "set " + section + "issuer, audience, audience-claim and user-claim, which determine the accepted tokens");
         }
         if (one.keys().isEmpty()) {
             throw new ConfigException("set " + section + "keys to " + TokenIssuer.DISCOVER + ", a file or an address");

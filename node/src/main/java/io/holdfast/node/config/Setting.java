@@ -102,6 +102,7 @@ public enum Setting {
     SECURITY_TOKENS_ISSUER("security.tokens.issuer", ""),
     SECURITY_TOKENS_AUTHORITY("security.tokens.authority", ""),
     SECURITY_TOKENS_AUDIENCE("security.tokens.audience", "holdfast"),
+    SECURITY_TOKENS_AUDIENCE_CLAIM("security.tokens.audience-claim", "aud"),
     SECURITY_TOKENS_USER_CLAIM("security.tokens.user-claim", "sub"),
     SECURITY_TOKENS_USER_PREFIX("security.tokens.user-prefix", "sso."),
     SECURITY_TOKENS_ROLES_CLAIM("security.tokens.roles-claim", ""),

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param keys its public keys (a JWK set): a file, an address, or {@link #DISCOVER}
  * @param authority signs the provider's TLS certificate; null for Java's trust store
+ * @param audienceClaim must list the audience
  * @param userPrefix is put before the names of its users and roles
  * @param rolesClaim empty if its users are created by hand
  * @param administratorRole the value of that claim that makes an administrator; empty if none does
@@ -20,6 +21,7 @@ public record TokenIssuer(
         String keys,
         @Nullable Path authority,
         String audience,
+        String audienceClaim,
         String userClaim,
         String userPrefix,
         String rolesClaim,

@@ -94,8 +94,8 @@ final class TokenVerifier implements Closeable {
                 settings,
                 used,
                 settings.userPrefix() + user,
-                hasRoles ? ClaimedRoles.read(claims, settings.rolesClaim()) : List.of(),
-                hasRoles && ClaimedRoles.areOmitted(claims, settings.rolesClaim()),
+                hasRoles ? ClaimValues.read(claims, settings.rolesClaim()) : List.of(),
+                hasRoles && ClaimValues.areOmitted(claims, settings.rolesClaim()),
                 hasRoles ? issuedMs(claims) : 0,
                 expiresMs(claims));
     }
@@ -117,9 +117,10 @@ final class TokenVerifier implements Closeable {
     }
 
     private void checkUse(JWTClaimsSet claims) throws BadJWTException {
-        if (!claims.getAudience().contains(settings.audience())) {
-            throw new BadJWTException(
-                    "its audience must include " + settings.audience() + ", and is " + claims.getAudience());
+        List<String> audience = ClaimValues.read(claims, settings.audienceClaim());
+        if (!audience.contains(settings.audience())) {
+            throw new BadJWTException("its audience must include " + settings.audience() + ", and is " + audience
+                    + " in the claim " + settings.audienceClaim());
         }
         if (claims.getExpirationTime() == null) {
             throw new BadJWTException("it has no expiry");

@@ -47,6 +47,7 @@ class IssuerSettingsTest {
         a.roles-claim=groups a.user-prefix=                     | set security.tokens.a.user-prefix
         a.roles-claim=groups a.user-prefix=ad                   | set security.tokens.a.user-prefix
         a.administrator-role=boss                               | set security.tokens.a.roles-claim
+        a.audience-claim=                                       | audience-claim and user-claim
         a.clock-skew=1h                                         | at most 10m
         a.isuer=x                                               | unknown setting
         b.issuer=https://id.example b.keys=f b.user-prefix=b.   | only once

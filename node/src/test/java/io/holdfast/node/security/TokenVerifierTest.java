@@ -36,10 +36,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TokenVerifierTest {
     private Path keys;
     private long nanos;
+    private String audienceClaim = "aud";
     private ECKey key;
     private TokenVerifier verifier;
 
@@ -58,6 +61,7 @@ class TokenVerifierTest {
                         keys.toString(),
                         null,
                         "holdfast",
+                        audienceClaim,
                         userClaim,
                         prefix,
                         rolesClaim,
@@ -245,6 +249,21 @@ class TokenVerifierTest {
         assertThat(holderOf(signed(key, anna)).user()).isEqualTo("sso.anna@example.com");
         assertThat(holderOf(signed(key, claims -> anna.apply(claims).claim("email_verified", false))))
                 .isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"client_id, holdfast, holdfast other", "scope, openid holdfast, holdfast/read"})
+    void shouldFindTheAudienceOnlyInTheClaimOfTheSettings(String claim, String right, String wrong) throws JOSEException {
+        String ofCognito = signed(key, claims -> claims.audience(List.of()).claim(claim, right));
+        assertThat(holderOf(ofCognito)).as("by default").isNull();
+
+        verifier.close();
+        audienceClaim = claim;
+        verifier = verifier("https://id.example", "sub", "", "");
+
+        assertThat(holderOf(ofCognito)).isNotNull();
+        assertThat(holderOf(signed(key, claims -> claims.claim(claim, wrong)))).isNull();
+        assertThat(holderOf(signed(key, claims -> claims))).as("with aud only").isNull();
     }
 
     @Test

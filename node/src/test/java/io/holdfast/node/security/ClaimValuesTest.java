@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ClaimedRolesTest {
+class ClaimValuesTest {
     @Test
     void shouldReadTheFormsOfProviders() throws Exception {
         JWTClaimsSet claims = JWTClaimsSet.parse("""
@@ -16,16 +16,16 @@ class ClaimedRolesTest {
              "https://example.com/roles": ["dotted"], "resource_access": {"log.example": {"roles": ["both"]}},
              "numbers": [1]}""");
 
-        assertThat(ClaimedRoles.read(claims, "groups")).containsExactly("a", "b c");
-        assertThat(ClaimedRoles.read(claims, "group")).containsExactly("b c");
-        assertThat(ClaimedRoles.read(claims, "scope")).containsExactly("read", "write");
-        assertThat(ClaimedRoles.read(claims, "realm_access.roles")).containsExactly("nested");
-        assertThat(ClaimedRoles.read(claims, "https://example.com/roles")).containsExactly("dotted");
-        assertThat(ClaimedRoles.read(claims, "resource_access.log.example.roles"))
+        assertThat(ClaimValues.read(claims, "groups")).containsExactly("a", "b c");
+        assertThat(ClaimValues.read(claims, "group")).containsExactly("b c");
+        assertThat(ClaimValues.read(claims, "scope")).containsExactly("read", "write");
+        assertThat(ClaimValues.read(claims, "realm_access.roles")).containsExactly("nested");
+        assertThat(ClaimValues.read(claims, "https://example.com/roles")).containsExactly("dotted");
+        assertThat(ClaimValues.read(claims, "resource_access.log.example.roles"))
                 .containsExactly("both");
-        assertThat(ClaimedRoles.read(claims, "groups.missing")).isEmpty();
-        assertThatThrownBy(() -> ClaimedRoles.read(claims, "numbers")).hasMessageContaining("list of texts");
-        assertThatThrownBy(() -> ClaimedRoles.read(claims, "realm_access")).hasMessageContaining("list of texts");
+        assertThat(ClaimValues.read(claims, "groups.missing")).isEmpty();
+        assertThatThrownBy(() -> ClaimValues.read(claims, "numbers")).hasMessageContaining("list of texts");
+        assertThatThrownBy(() -> ClaimValues.read(claims, "realm_access")).hasMessageContaining("list of texts");
     }
 
     @ParameterizedTest
@@ -41,6 +41,6 @@ class ClaimedRolesTest {
         {}                                                  | groups       | false
         """)
     void shouldTellOmittedRolesFromNone(String claims, String name, boolean areOmitted) throws Exception {
-        assertThat(ClaimedRoles.areOmitted(JWTClaimsSet.parse(claims), name)).isEqualTo(areOmitted);
+        assertThat(ClaimValues.areOmitted(JWTClaimsSet.parse(claims), name)).isEqualTo(areOmitted);
     }
 }
