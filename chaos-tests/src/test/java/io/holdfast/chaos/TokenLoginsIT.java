@@ -293,10 +293,14 @@ class TokenLoginsIT extends HealthyCluster {
                         .createConnection("any", token))
                 .close();
         try (Admin kafka = Admin.create(Map.of(
-                "bootstrap.servers", cluster.kafkaAddresses(),
-                "security.protocol", "SASL_PLAINTEXT",
-                "sasl.mechanism", "PLAIN",
-                "sasl.jaas.config", PlainLoginModule.class.getName() + " required username=\"any\" password=\"" + token + "\";"))) {
+                "bootstrap.servers",
+                cluster.kafkaAddresses(),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "PLAIN",
+                "sasl.jaas.config",
+                PlainLoginModule.class.getName() + " required username=\"any\" password=\"" + token + "\";"))) {
             assertThat(kafka.listTopics().names().get()).contains("orders");
         }
     }
@@ -332,12 +336,13 @@ class TokenLoginsIT extends HealthyCluster {
         assertRefused(large, "more than 15000 characters");
         assertThat(status(cluster.httpUrl(1).replace("https:", "http:") + "/v1/topics", large))
                 .isEqualTo(401);
-        assertThatThrownBy(() -> started(new org.apache.activemq.ActiveMQConnectionFactory(
-                                "tcp://" + cluster.openWireAddress(2))
-                        .createConnection("", large)))
+        assertThatThrownBy(() ->
+                        started(new org.apache.activemq.ActiveMQConnectionFactory("tcp://" + cluster.openWireAddress(2))
+                                .createConnection("", large)))
                 .isInstanceOf(jakarta.jms.JMSSecurityException.class);
-        assertThatThrownBy(() -> started(new org.apache.qpid.jms.JmsConnectionFactory("amqp://" + cluster.amqpAddress(3))
-                        .createConnection("any", large)))
+        assertThatThrownBy(
+                        () -> started(new org.apache.qpid.jms.JmsConnectionFactory("amqp://" + cluster.amqpAddress(3))
+                                .createConnection("any", large)))
                 .isInstanceOf(jakarta.jms.JMSSecurityException.class);
         try (NsqSocket socket = new NsqSocket(cluster.nsqAddress(3), PATIENCE)) {
             assertThat(socket.ask("AUTH\n" + NsqSocket.sized(large))).contains("E_AUTH_FAILED");

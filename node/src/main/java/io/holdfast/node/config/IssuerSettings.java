@@ -80,8 +80,8 @@ final class IssuerSettings {
                 || one.audience().isEmpty()
                 || one.audienceClaim().isEmpty()
                 || one.userClaim().isEmpty()) {
-            throw new ConfigException(
-                    "set " + section + "issuer, audience, audience-claim and user-claim, which determine the accepted tokens");
+            throw new ConfigException("set " + section
+                    + "issuer, audience, audience-claim and user-claim, which determine the accepted tokens");
         }
         if (one.keys().isEmpty()) {
             throw new ConfigException("set " + section + "keys to " + TokenIssuer.DISCOVER + ", a file or an address");

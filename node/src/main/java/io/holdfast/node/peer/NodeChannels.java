@@ -96,7 +96,8 @@ public final class NodeChannels implements Closeable {
 
     private NettyChannelBuilder builder(Target target) {
         // Java's proxy is for servers outside the cluster, such as an identity provider.
-        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(target.address).proxyDetector(node -> null);
+        NettyChannelBuilder builder =
+                NettyChannelBuilder.forTarget(target.address).proxyDetector(node -> null);
         return (target.isEncrypted ? builder.sslContext(context) : builder.usePlaintext())
                 .intercept(new ClusterHeader())
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)

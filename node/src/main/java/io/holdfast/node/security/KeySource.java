@@ -66,7 +66,8 @@ public final class KeySource {
             try {
                 keys.add(key(published.get(i)));
             } catch (ParseException | RuntimeException e) {
-                ignored.accept("key " + (i + 1) + " of " + published.size() + ": " + Printable.of(String.valueOf(e.getMessage())));
+                ignored.accept("key " + (i + 1) + " of " + published.size() + ": "
+                        + Printable.of(String.valueOf(e.getMessage())));
             }
         }
         return new JWKSet(keys);

@@ -67,7 +67,11 @@ final class ProviderKeys implements Closeable {
             List<String> unusable = new ArrayList<>();
             JWKSet found = KeySource.read(settings, unusable::add);
             if (unusable.size() != ignored && !unusable.isEmpty()) {
-                LOG.warn("the node ignores {} keys of the issuer {}, such as {}", unusable.size(), settings.issuer(), unusable.getFirst());
+                LOG.warn(
+                        "the node ignores {} keys of the issuer {}, such as {}",
+                        unusable.size(),
+                        settings.issuer(),
+                        unusable.getFirst());
             }
             ignored = unusable.size();
             if (!found.equals(keys)) {

@@ -299,7 +299,8 @@ public final class UserAuthenticator implements Authenticator {
                         CHECK_AGAIN);
             }
             try {
-                // Also checks a password for an unknown user, so that the response time does not reveal which users exist.
+                // Also checks a password for an unknown user, so that the response time does not reveal which users
+                // exist.
                 boolean isRight =
                         Passwords.matches(login.password(), user == null ? List.of() : user.getCredentialsList());
                 if (!isRight || user == null) {

@@ -72,7 +72,9 @@ class KeySourceTest {
     }
 
     private JWKSet read(String issuer, String keys, Path authority) throws IOException {
-        return KeySource.read(new TokenIssuer(issuer, keys, authority, "holdfast", "aud", "sub", "", "", "", Duration.ZERO), ignored::add);
+        return KeySource.read(
+                new TokenIssuer(issuer, keys, authority, "holdfast", "aud", "sub", "", "", "", Duration.ZERO),
+                ignored::add);
     }
 
     @Test

@@ -23,7 +23,8 @@ class TokenUsersTest {
         "sso., sso.anna, other, shop,          false"
     })
     void shouldReachOnlyTheUsersOfItsProvider(String prefix, String name, String issuer, String role, boolean logsIn) {
-        TokenIssuer ours = new TokenIssuer("ours", "keys", null, "holdfast", "aud", "sub", prefix, "", "", Duration.ZERO);
+        TokenIssuer ours =
+                new TokenIssuer("ours", "keys", null, "holdfast", "aud", "sub", prefix, "", "", Duration.ZERO);
         UserRow user = UserRow.newBuilder()
                 .setName(name)
                 .setIssuer(issuer)

@@ -253,7 +253,8 @@ class TokenVerifierTest {
 
     @ParameterizedTest
     @CsvSource({"client_id, holdfast, holdfast other", "scope, openid holdfast, holdfast/read"})
-    void shouldFindTheAudienceOnlyInTheClaimOfTheSettings(String claim, String right, String wrong) throws JOSEException {
+    void shouldFindTheAudienceOnlyInTheClaimOfTheSettings(String claim, String right, String wrong)
+            throws JOSEException {
         String ofCognito = signed(key, claims -> claims.audience(List.of()).claim(claim, right));
         assertThat(holderOf(ofCognito)).as("by default").isNull();
 

@@ -28,8 +28,7 @@ class UserAuthenticatorTest {
     private static final String OFFICE = "10.0.0.7";
 
     private final ClusterState state = new ClusterState("cluster", 1);
-    private final UserAuthenticator authenticator =
-            new UserAuthenticator(state, null, null, false, () -> 1);
+    private final UserAuthenticator authenticator = new UserAuthenticator(state, null, null, false, () -> 1);
     private MetadataImage image = MetadataImage.EMPTY;
     private SSLSession tls;
 
