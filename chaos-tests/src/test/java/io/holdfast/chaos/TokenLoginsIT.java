@@ -52,6 +52,7 @@ import java.util.stream.IntStream;
 import javax.net.SocketFactory;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.pulsar.client.api.AuthenticationFactory;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.junit.jupiter.api.AfterAll;
@@ -244,6 +245,124 @@ class TokenLoginsIT extends HealthyCluster {
     }
 
     @Test
+    void shouldChangeNoRoleForATokenThatOmitsItsGroups() throws Exception {
+        grant("k8s.analysts", Action.CONSUME, ResourceType.TOPIC, "orders");
+        Map<String, Object> tooMany = Map.of("_claim_names", Map.of("groups", "src1"));
+        second.addClient("busy", LONG, List.of());
+        assertRefused(second.sign("busy", tooMany), "too many groups");
+        assertThat(may(second.sign("busy", Map.of("groups", List.of("analysts"))), Action.CONSUME))
+                .isTrue();
+        User before = users().get("k8s.busy");
+
+        assertRefused(second.sign("busy", tooMany), "too many groups");
+        assertThat(users().get("k8s.busy")).isEqualTo(before);
+
+        client.security().createUser("k8s.listed", null, List.of("k8s.analysts"));
+        second.addClient("listed", LONG, List.of());
+        assertThat(may(second.sign("listed", tooMany), Action.CONSUME))
+                .as("a user that was created by hand")
+                .isTrue();
+    }
+
+    @Test
+    void shouldTakeATokenBesideAUserName() throws Exception {
+        provider.addClient("named", LONG, List.of(WRITERS));
+        String token = provider.token("named");
+        assertThat(may(token, Action.PUBLISH)).isTrue();
+        try (HoldfastClient own = HoldfastClient.connect(ClientSettings.builder(cluster.address(1))
+                .credentials(Credentials.password("admin", token))
+                .plaintextLogin(true)
+                .build())) {
+            assertThat(own.topics().list()).isNotEmpty();
+            assertThatThrownBy(() -> own.security().users()).hasMessageContaining(PREFIX + "named");
+        }
+        com.rabbitmq.client.ConnectionFactory rabbit = new com.rabbitmq.client.ConnectionFactory();
+        rabbit.setUri("amqp://any:" + token + "@" + cluster.amqpAddress(1));
+        rabbit.newConnection().close();
+        try (StompWire stomp = new StompWire(cluster.stompAddress(2), SocketFactory.getDefault())) {
+            stomp.connect("login:any", "passcode:" + token);
+        }
+        assertThat(mqttAnswer("device", "urn:any", token)).isZero();
+        io.nats.client.Nats.connect(io.nats.client.Options.builder()
+                        .server(cluster.natsAddress(1))
+                        .userInfo("any", token)
+                        .connectionTimeout(PATIENCE)
+                        .build())
+                .close();
+        started(new org.apache.activemq.ActiveMQConnectionFactory("tcp://" + cluster.openWireAddress(2))
+                        .createConnection("any", token))
+                .close();
+        try (Admin kafka = Admin.create(Map.of(
+                "bootstrap.servers",
+                cluster.kafkaAddresses(),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "PLAIN",
+                "sasl.jaas.config",
+                PlainLoginModule.class.getName() + " required username=\"any\" password=\"" + token + "\";"))) {
+            assertThat(kafka.listTopics().names().get()).contains("orders");
+        }
+    }
+
+    /** The reason code of CONNACK. */
+    private static int mqttAnswer(String clientId, String user, String token) throws Exception {
+        try (MqttDialogue device = new MqttDialogue(cluster.mqttAddress(3), SocketFactory.getDefault())) {
+            device.send("10 'MQTT 05 c2 0000 [ ] '" + clientId + " '" + user + " " + MqttDialogue.string(token));
+            return Integer.parseInt(device.next().substring(4, 6), 16);
+        }
+    }
+
+    @Test
+    void shouldOpenNoSessionThatOutlastsAToken() throws Exception {
+        provider.addClient("browser", LONG, List.of(WRITERS));
+        String token = provider.token("browser");
+        assertThat(may(token, Action.PUBLISH)).isTrue();
+        HttpRequest login = HttpRequest.newBuilder(
+                        URI.create(cluster.httpUrl(1).replace("https:", "http:") + "/v1/session"))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"user\": \"any\", \"password\": \"" + token + "\"}"))
+                .build();
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            HttpResponse<String> answer = http.send(login, HttpResponse.BodyHandlers.ofString());
+            assertThat(answer.statusCode()).isEqualTo(401);
+            assertThat(answer.body()).contains("as token, not as password");
+        }
+    }
+
+    @Test
+    void shouldRefuseATokenOfTwiceTheLimitAsALogin() throws Exception {
+        String large = "x".repeat(30_000);
+        assertRefused(large, "more than 15000 characters");
+        assertThat(status(cluster.httpUrl(1).replace("https:", "http:") + "/v1/topics", large))
+                .isEqualTo(401);
+        assertThatThrownBy(() ->
+                        started(new org.apache.activemq.ActiveMQConnectionFactory("tcp://" + cluster.openWireAddress(2))
+                                .createConnection("", large)))
+                .isInstanceOf(jakarta.jms.JMSSecurityException.class);
+        assertThatThrownBy(
+                        () -> started(new org.apache.qpid.jms.JmsConnectionFactory("amqp://" + cluster.amqpAddress(3))
+                                .createConnection("any", large)))
+                .isInstanceOf(jakarta.jms.JMSSecurityException.class);
+        try (NsqSocket socket = new NsqSocket(cluster.nsqAddress(3), PATIENCE)) {
+            assertThat(socket.ask("AUTH\n" + NsqSocket.sized(large))).contains("E_AUTH_FAILED");
+        }
+    }
+
+    @Test
+    void shouldGiveARoleWithSlashesItsClientIdsOfMqtt() throws Exception {
+        grant("k8s./shop/eu", Action.CONSUME, ResourceType.TOPIC, "orders");
+        second.addClient("till", LONG, List.of());
+        String token = second.sign("till", Map.of("groups", List.of("/shop/eu")));
+        assertThat(may(token, Action.CONSUME)).isTrue();
+
+        assertThat(mqttAnswer("role:k8s./shop/eu/till/1", "", token)).isZero();
+        for (String ofOthers : List.of("role:k8s./shop/till", "role:k8s./shop/europe/till", "role:k8s./shop/eu")) {
+            assertThat(mqttAnswer(ofOthers, "", token)).as(ofOthers).isEqualTo(0x87);
+        }
+    }
+
+    @Test
     void shouldRefuseWrongTokensAndCreateNothing() throws Exception {
         Set<String> before = users().keySet();
         provider.addClient("late", Duration.ofSeconds(1), List.of(WRITERS));
@@ -358,6 +477,8 @@ class TokenLoginsIT extends HealthyCluster {
                         .build()),
                 () -> started(new org.apache.activemq.ActiveMQConnectionFactory("tcp://" + cluster.openWireAddress(2))
                         .createConnection("", token)),
+                () -> started(new org.apache.qpid.jms.JmsConnectionFactory("amqp://" + cluster.amqpAddress(3))
+                        .createConnection("any", token)),
                 () -> {
                     NsqSocket socket = new NsqSocket(cluster.nsqAddress(3), PATIENCE);
                     assertThat(socket.ask("AUTH\n" + NsqSocket.sized(token))).contains("identity");

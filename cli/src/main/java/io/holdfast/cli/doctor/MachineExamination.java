@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -29,6 +30,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Examines this machine for a node with these settings that does not run yet. */
 final class MachineExamination {
@@ -69,8 +71,11 @@ final class MachineExamination {
         }
         for (TokenIssuer issuer : config.security().issuers()) {
             try {
+                Consumer<String> ignored = key -> findings.warning(
+                        "the node would ignore a key of " + issuer.issuer() + ": " + key,
+                        "ignore this if the provider signs its tokens with another key");
                 findings.fine("the issuer " + issuer.issuer() + " has "
-                        + KeySource.read(issuer).size() + " keys for tokens");
+                        + KeySource.read(issuer, ignored).size() + " keys for tokens");
             } catch (IOException e) {
                 findings.warning(
                         "the node would accept no tokens of " + issuer.issuer() + ": " + e.getMessage(),
@@ -207,7 +212,7 @@ final class MachineExamination {
                 return;
             }
             int colon = address.lastIndexOf(':');
-            try (Socket socket = new Socket()) {
+            try (Socket socket = new Socket(Proxy.NO_PROXY)) {
                 socket.connect(
                         new InetSocketAddress(
                                 address.substring(0, colon), Integer.parseInt(address.substring(colon + 1))),

@@ -15,6 +15,7 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
@@ -29,15 +30,19 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TokenVerifierTest {
     private Path keys;
     private long nanos;
+    private String audienceClaim = "aud";
     private ECKey key;
     private TokenVerifier verifier;
 
@@ -56,6 +61,7 @@ class TokenVerifierTest {
                         keys.toString(),
                         null,
                         "holdfast",
+                        audienceClaim,
                         userClaim,
                         prefix,
                         rolesClaim,
@@ -153,6 +159,18 @@ class TokenVerifierTest {
     }
 
     @Test
+    void shouldIgnoreKeysThatItCannotRead() throws Exception {
+        Map<String, Object> contradictory = newKey().toPublicJWK().toJSONObject();
+        contradictory.putAll(Map.of("use", "sig", "key_ops", List.of("encrypt")));
+        verifier.close();
+        Files.writeString(keys, """
+            {"keys": [{"kty": "RSA", "kid": "without n"}, %s, null, "text", %s]}""".formatted(JSONObjectUtils.toJSONString(contradictory), key.toPublicJWK()));
+        verifier = verifier("https://id.example", "sub", "", "");
+
+        assertThat(holderOf(signedWithItsId(key).serialize())).isNotNull();
+    }
+
+    @Test
     void shouldKeepKnownKeysWhileTheProviderIsDown() throws Exception {
         VerifiedToken known = holderOf(signed(key, claims -> claims));
         Files.delete(keys);
@@ -231,6 +249,22 @@ class TokenVerifierTest {
         assertThat(holderOf(signed(key, anna)).user()).isEqualTo("sso.anna@example.com");
         assertThat(holderOf(signed(key, claims -> anna.apply(claims).claim("email_verified", false))))
                 .isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"client_id, holdfast, holdfast other", "scope, openid holdfast, holdfast/read"})
+    void shouldFindTheAudienceOnlyInTheClaimOfTheSettings(String claim, String right, String wrong)
+            throws JOSEException {
+        String ofCognito = signed(key, claims -> claims.audience(List.of()).claim(claim, right));
+        assertThat(holderOf(ofCognito)).as("by default").isNull();
+
+        verifier.close();
+        audienceClaim = claim;
+        verifier = verifier("https://id.example", "sub", "", "");
+
+        assertThat(holderOf(ofCognito)).isNotNull();
+        assertThat(holderOf(signed(key, claims -> claims.claim(claim, wrong)))).isNull();
+        assertThat(holderOf(signed(key, claims -> claims))).as("with aud only").isNull();
     }
 
     @Test
