@@ -8,6 +8,7 @@ import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.RocksDB;
@@ -15,7 +16,7 @@ import org.rocksdb.WALRecoveryMode;
 
 /**
  * How RocksDB stores the {@link StateTables}. These are native objects, which the database uses until it is closed. Outside
- * the heap, it has one cache, two write buffers for each table, and the indexes of its open files.
+ * the heap, it has one cache, two write buffers for each table, and the tops of the indexes of its open files.
  */
 final class DatabaseOptions implements AutoCloseable {
     private static final long WRITE_BUFFER_BYTES = 4L << 20;
@@ -40,6 +41,8 @@ final class DatabaseOptions implements AutoCloseable {
             .setMaxBackgroundJobs(2)
             .setBytesPerSync(BYTES_PER_SYNC) // one large flush would delay those of the journal
             .setMaxOpenFiles(64)
+            // With the default of 64 shards, two files of one shard would close each other at every read.
+            .setTableCacheNumshardbits(0)
             .setMaxTotalWalSize(TOTAL_WAL_BYTES);
     private final LRUCache cache = new LRUCache(CACHE_BYTES);
     private final ColumnFamilyOptions family = new ColumnFamilyOptions()
@@ -48,8 +51,13 @@ final class DatabaseOptions implements AutoCloseable {
     private final BloomFilter filter = new BloomFilter(BLOOM_BITS_PER_KEY);
     private final ColumnFamilyOptions largeFamily = new ColumnFamilyOptions()
             .setWriteBufferSize(LARGE_WRITE_BUFFER_BYTES)
-            .setTableFormatConfig(
-                    new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(filter));
+            .setTableFormatConfig(new BlockBasedTableConfig()
+                    .setBlockCache(cache)
+                    .setFilterPolicy(filter)
+                    // Indexes and filters in small parts, which share the cache. Whole ones have megabytes for each
+                    // open file.
+                    .setIndexType(IndexType.kTwoLevelIndexSearch)
+                    .setPartitionFilters(true));
 
     DBOptions database() {
         return database;

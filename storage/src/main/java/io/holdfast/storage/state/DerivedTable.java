@@ -51,6 +51,7 @@ public final class DerivedTable implements Closeable {
             .setKeepLogFileNum(2)
             .setMaxBackgroundJobs(2)
             .setMaxOpenFiles(64)
+            .setTableCacheNumshardbits(0) // see DatabaseOptions
             .setWriteBufferSize(WRITE_BUFFER_BYTES)
             .setTargetFileSizeBase(FILE_BYTES)
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
