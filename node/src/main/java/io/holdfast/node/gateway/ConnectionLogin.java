@@ -56,7 +56,7 @@ public final class ConnectionLogin {
     /** @param close runs on the event loop if the client is not known in time */
     void startDeadline(Runnable close) {
         Runnable check = () -> {
-            if (!isKnown()) {
+            if (!isKnown() && lifetime() == null) { // a login that expires has its own timer
                 close.run();
             }
         };
