@@ -18,10 +18,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A group consumer whose offsets transactions commit. Each poll returns one record. */
+/** A group consumer whose offsets transactions commit. Each poll returns one chunk, which is too large to be combined. */
 class TransactionInputsTest {
     private static final Duration LONG = Duration.ofSeconds(30);
-    private static final int RECORDS = 5;
+    private static final int CHUNKS = 5;
+    private static final int CHUNK_RECORDS = 100;
 
     private volatile boolean assigned = true;
     private ScriptedNode node;
@@ -40,9 +41,10 @@ class TransactionInputsTest {
             to.onCompleted();
         };
         node.read = (request, to) -> {
-            for (long i = request.getOpen().getStart().getOffset(); request.hasOpen() && i < RECORDS; i++) {
-                to.onNext(
-                        ReadStreamResponse.newBuilder().setResponse(recordAt(i)).build());
+            for (long i = request.getOpen().getStart().getOffset() / CHUNK_RECORDS;
+                    request.hasOpen() && i < CHUNKS;
+                    i++) {
+                to.onNext(ReadStreamResponse.newBuilder().setResponse(chunk(i)).build());
             }
         };
         client = HoldfastClient.connect(node.address());
@@ -58,21 +60,25 @@ class TransactionInputsTest {
         node.close();
     }
 
-    /** A batch that ends with the record. The consumer skips those before its position. */
-    private static ReadResponse recordAt(long offset) {
+    /** A batch that ends with the chunk. The consumer skips the records before its position. */
+    private static ReadResponse chunk(long number) {
+        long end = (number + 1) * CHUNK_RECORDS;
         RecordBatchBuilder batch = new RecordBatchBuilder(Compression.NONE);
-        for (long i = 0; i <= offset; i++) {
+        for (long i = 0; i < end; i++) {
             batch.add(new LogRecord(0, null, new byte[1], List.of()));
         }
         return ReadResponse.newBuilder()
                 .setBatches(ByteString.copyFrom(batch.build()))
                 .addBatchAppendTimesMs(0)
-                .setNextOffset(offset + 1)
+                .setNextOffset(end)
                 .build();
     }
 
-    private void assertPolls(long offset) {
-        assertThat(consumer.poll(LONG)).extracting(ReceivedRecord::offset).containsExactly(offset);
+    private void assertPolls(long chunk) {
+        assertThat(consumer.poll(LONG))
+                .extracting(ReceivedRecord::offset)
+                .hasSize(CHUNK_RECORDS)
+                .startsWith(chunk * CHUNK_RECORDS);
     }
 
     private Transaction withOffsets() {
@@ -99,7 +105,7 @@ class TransactionInputsTest {
         assertThat(node.committed)
                 .extracting(request -> request.getTransaction().getEpoch() + ": "
                         + request.getOffsets(0).getOffset())
-                .containsExactly("1: 1", "2: 3");
+                .containsExactly("1: 100", "2: 300");
     }
 
     @Test
@@ -110,7 +116,7 @@ class TransactionInputsTest {
         withOffsets().commit();
 
         assertPolls(1);
-        assertThat(consumer.committed(TopicPartition.of("t", 0))).isEqualTo(1);
+        assertThat(consumer.committed(TopicPartition.of("t", 0))).isEqualTo(CHUNK_RECORDS);
     }
 
     @Test

@@ -67,7 +67,7 @@ class RetryTest {
     }
 
     @Test
-    void shouldTakeFourReasonsAndThoseOfTheCallerAsTemporary() {
+    void shouldTakeFiveReasonsAndThoseOfTheCallerAsTemporary() {
         assertThat(ErrorReason.values())
                 .filteredOn(reason -> Refusal.of(reason, "").isTemporary(ErrorReason.ERROR_REASON_DISK_FULL))
                 .containsExactlyInAnyOrder(
@@ -75,6 +75,7 @@ class RetryTest {
                         ErrorReason.ERROR_REASON_UNAVAILABLE,
                         ErrorReason.ERROR_REASON_OVERLOADED,
                         ErrorReason.ERROR_REASON_DEADLINE_EXPIRED,
+                        ErrorReason.ERROR_REASON_READ_TOO_STALE,
                         ErrorReason.ERROR_REASON_DISK_FULL);
     }
 }
