@@ -447,6 +447,21 @@ class FixtureWriterTest {
         }
     }
 
+    /** The commands of the metadata are in the log. */
+    @Test
+    void writeMembers() throws Exception {
+        try (FixtureNode node = start("raft.checkpoint-interval: 1h")) {
+            if (node.level >= 6) {
+                StoredMembers members = new StoredMembers(node.client);
+                members.writeAlone();
+                node.addPeer();
+                node.addPeer();
+                members.removeTheOthers();
+                node.keep("ratis-members");
+            }
+        }
+    }
+
     @Test
     void writeMoved() throws Exception {
         write("ratis", "moved");

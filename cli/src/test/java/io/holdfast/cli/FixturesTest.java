@@ -648,6 +648,17 @@ class FixturesTest {
     }
 
     @Test
+    void shouldOpenANodeThatHasHadOthersBesideIt() throws Exception {
+        Path data = unzip(6, "ratis-members");
+        StoredMembers.assertStored(data);
+
+        try (Node node = OneNode.start(data, host, "partitions.engine=ratis");
+                HoldfastClient client = HoldfastClient.connect(node.address())) {
+            new StoredMembers(client).assertKept();
+        }
+    }
+
+    @Test
     void shouldRestoreWhatLevel6Adds() throws Exception {
         try (Node node = OneNode.start(folder.resolve("data"), host, "partitions.engine=" + restoringEngine());
                 HoldfastClient client = HoldfastClient.connect(node.address())) {

@@ -16,6 +16,7 @@ import io.holdfast.internal.v1.MetadataImageRow;
 import io.holdfast.internal.v1.PartitionCheckpoint;
 import io.holdfast.internal.v1.PartitionCommand;
 import io.holdfast.internal.v1.RegistryRecord;
+import io.holdfast.internal.v1.TicksRow;
 import io.holdfast.internal.v1.TierGarbage;
 import io.holdfast.internal.v1.TierHead;
 import io.holdfast.internal.v1.TierObject;
@@ -31,6 +32,7 @@ import io.holdfast.storage.journal.JournalSettings;
 import io.holdfast.storage.state.StateTables;
 import io.holdfast.storage.state.StateTables.Table;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,6 +77,10 @@ final class StoredMessages {
     }
 
     private void addRows(StateTables tables) throws IOException {
+        byte[] ticks = tables.get(Table.NODE, "ticks".getBytes(StandardCharsets.UTF_8));
+        if (ticks != null) {
+            messages.add(TicksRow.parseFrom(ticks));
+        }
         tables.scan(Table.CHECKPOINTS, new byte[0], new byte[0], (key, value) -> {
             messages.add(
                     GroupId.of(key).isPartition()
