@@ -10,8 +10,8 @@ HEADER = "# Written by .ci/run: class, seconds of processor time, last run, dige
 
 # Seconds of processor time in one run, besides the build, the lint and the short tests.
 BUDGET = 1_500
-# Each class runs at least once in this many runs.
-ROTATION = 4
+# Each class runs at least once in this many runs. With fewer, a slow machine comes too near the 90 minutes of CI.
+ROTATION = 6
 NEW_CLASS_COST = 20
 
 # These stand in the place of the digest.

@@ -53,22 +53,22 @@ class CiScriptTest extends ScriptFolder {
     }
 
     @Test
-    void shouldRunEachClassInFourRunsAndTheCheckersOfLossAlways() throws Exception {
-        List<String> others = addClasses(18);
+    void shouldRunEachClassInSixRunsAndTheCheckersOfLossAlways() throws Exception {
+        List<String> others = addClasses(22);
         List<String> all = run(0, "all");
-        assertThat(all).containsAll(others).hasSize(23);
+        assertThat(all).containsAll(others).hasSize(27);
 
         List<List<String>> runs = new ArrayList<>();
-        for (int i = 0; i < 6; i++) {
+        for (int i = 0; i < 8; i++) {
             runs.add(run(0, ""));
         }
 
         assertThat(runs)
                 .allSatisfy(run -> assertThat(run)
                         .contains("ShortTest", "SmokeIT", "LossIT")
-                        .hasSize(3 + 20 / 4));
-        for (int first = 0; first + 4 <= runs.size(); first++) {
-            assertThat(runs.subList(first, first + 4).stream().flatMap(List::stream))
+                        .hasSize(3 + 24 / 6));
+        for (int first = 0; first + 6 <= runs.size(); first++) {
+            assertThat(runs.subList(first, first + 6).stream().flatMap(List::stream))
                     .containsAll(all);
         }
     }
