@@ -31,7 +31,7 @@ public final class Refusal extends RuntimeException {
     public static final String AWAITS_ACTIVATION = "awaits_activation";
 
     /** A fact of UNAVAILABLE: see {@link #loginExpired}. */
-    static final String LOGIN_EXPIRED = "login_expired";
+    private static final String LOGIN_EXPIRED = "login_expired";
 
     private static final long serialVersionUID = 1L;
 
@@ -40,6 +40,30 @@ public final class Refusal extends RuntimeException {
     private final transient @Nullable Duration retryAfter;
     private final transient Map<String, String> facts;
     private final transient @Nullable CompletableFuture<Void> awaited;
+
+    /**
+     * Who can cure a refusal. It follows from the reason and the facts, so it is the same on each node that it passes. Only the
+     * outcome says whether the request may have taken effect already.
+     */
+    public enum Cure {
+        /** The state passes by itself, as an election, a start or a stop does. The node may wait, and repeat the request. */
+        WAITING,
+        /** The client can send the request again, later or to another node. A repeat by the node would add to its load, or come too late. */
+        RETRY,
+        /** The login has expired. The client can send the request again with new credentials; the node has none. */
+        NEW_LOGIN,
+        /** The same request fails again, until somebody changes the cluster, its limits or the client. */
+        NOBODY;
+
+        public static Cure of(ErrorReason reason, Map<String, String> facts) {
+            return switch (reason) {
+                case ERROR_REASON_NOT_LEADER -> WAITING;
+                case ERROR_REASON_UNAVAILABLE -> facts.containsKey(LOGIN_EXPIRED) ? NEW_LOGIN : WAITING;
+                case ERROR_REASON_OVERLOADED, ERROR_REASON_DEADLINE_EXPIRED, ERROR_REASON_READ_TOO_STALE -> RETRY;
+                default -> NOBODY;
+            };
+        }
+    }
 
     public Refusal(
             ErrorReason reason,

@@ -1,7 +1,7 @@
 package io.holdfast.node.request;
 
-import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Refusal.Cure;
 import io.holdfast.consensus.Timer;
 import io.holdfast.node.metadata.RetryWindow;
 import io.holdfast.v1.ItemError;

@@ -1,7 +1,7 @@
 package io.holdfast.node.thinclient;
 
-import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Refusal.Cure;
 import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Refusal.Cure;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
 import java.io.IOException;

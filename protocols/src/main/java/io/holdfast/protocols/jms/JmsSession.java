@@ -1,8 +1,8 @@
 package io.holdfast.protocols.jms;
 
-import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Refusal.Cure;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.GatewayMetrics;
 import io.holdfast.node.message.BrokerChannel;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Utf8;
-import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Refusal.Cure;
 import io.holdfast.node.gateway.CommandConnection;
 import io.holdfast.node.gateway.OutgoingBytes;
 import io.holdfast.node.subject.live.LiveMessage;

@@ -1,8 +1,8 @@
 package io.holdfast.node.log.follow;
 
-import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Refusal.Cure;
 import io.holdfast.consensus.Timer;
 import io.holdfast.internal.v1.ParentPartition;
 import io.holdfast.internal.v1.TopicRow;

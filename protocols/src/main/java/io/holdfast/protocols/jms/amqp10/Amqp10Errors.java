@@ -1,7 +1,7 @@
 package io.holdfast.protocols.jms.amqp10;
 
-import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Refusal.Cure;
 import io.holdfast.node.request.Errors;
 import io.holdfast.record.Truncation;
 import io.holdfast.v1.ErrorReason;

@@ -1,8 +1,8 @@
 package io.holdfast.protocols.nats.jetstream;
 
-import io.holdfast.consensus.Cure;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.consensus.Refusal.Cure;
 import io.holdfast.node.request.Errors;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
