@@ -12,12 +12,14 @@ import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
 import io.holdfast.v1.AbortTransactionRequest;
 import io.holdfast.v1.AbortTransactionResponse;
+import io.holdfast.v1.Action;
 import io.holdfast.v1.AddParticipantsRequest;
 import io.holdfast.v1.CommitTransactionRequest;
 import io.holdfast.v1.CommitTransactionResponse;
 import io.holdfast.v1.DescribeTransactionRequest;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.OpenTransactionalIdRequest;
+import io.holdfast.v1.ResourceType;
 import io.holdfast.v1.TopicPartition;
 import io.holdfast.v1.TransactionRef;
 import io.holdfast.v1.TransactionServiceGrpc;
@@ -42,7 +44,8 @@ import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates the requests of Kafka's transactional producers to calls of {@code TransactionService}. Any node takes each of them. Any thread.
+ * Translates the requests of Kafka's transactional producers to calls of {@code TransactionService}. Any node takes them, except
+ * {@link #open}. Any thread.
  */
 public final class KafkaTransactions {
     /** KIP-890: producers announce no partitions, and get a new epoch after each transaction. */
@@ -115,6 +118,10 @@ public final class KafkaTransactions {
      */
     public CompletableFuture<InitProducerIdResponseData> open(
             RequestContext context, InitProducerIdRequestData request, TransactionCall call) {
+        if (!catalog.actions(context, ResourceType.RESOURCE_TYPE_PRODUCER, request.transactionalId())
+                .contains(Action.ACTION_PUBLISH)) {
+            return openHere(context, request, call); // for its refusal and its line in the audit log
+        }
         return coordinator(context, request.transactionalId()).thenCompose(found -> {
             if (found.errorCode() != KafkaErrors.NONE) {
                 return CompletableFuture.completedFuture(notOpened(found.errorCode()));
