@@ -104,10 +104,7 @@ final class MessageSender {
     private void run() {
         for (List<Pending> call = nextCall(); !call.isEmpty(); call = nextCall()) {
             try {
-                List<MessageResult> results = publishAll(call);
-                for (int i = 0; i < call.size(); i++) {
-                    finish(call.get(i), results.get(i));
-                }
+                publishAll(call);
             } catch (RuntimeException | Error e) {
                 HoldfastException failure = e instanceof HoldfastException known
                         ? known
@@ -137,15 +134,16 @@ final class MessageSender {
     }
 
     /** A node that begins to stop during a call refuses the rest of its messages. The next node gets them. */
-    private List<MessageResult> publishAll(List<Pending> call) {
+    private void publishAll(List<Pending> call) {
         long deadline = System.nanoTime() + calls.timeout().toNanos();
         List<MessageResult> results = new ArrayList<>(publish(call));
-        while (true) {
+        HoldfastException ofRepeat = null;
+        while (ofRepeat == null && System.nanoTime() - deadline <= 0) {
             int[] again = IntStream.range(0, call.size())
                     .filter(i -> isRepeatable(results.get(i)))
                     .toArray();
-            if (again.length == 0 || System.nanoTime() - deadline > 0) {
-                return results;
+            if (again.length == 0) {
+                break;
             }
             calls.preferAnother();
             UnaryCalls.pause();
@@ -154,10 +152,14 @@ final class MessageSender {
                         publish(IntStream.of(again).mapToObj(call::get).toList());
                 IntStream.range(0, again.length).forEach(i -> results.set(again[i], later.get(i)));
             } catch (HoldfastException e) {
-                if (e.outcome() == WriteOutcome.NOT_APPLIED) {
-                    return results; // other messages of the call can be published
-                }
-                throw e;
+                ofRepeat = e;
+            }
+        }
+        for (int i = 0; i < call.size(); i++) {
+            if (ofRepeat != null && isRepeatable(results.get(i))) {
+                fail(call.get(i), ofRepeat);
+            } else {
+                finish(call.get(i), results.get(i));
             }
         }
     }

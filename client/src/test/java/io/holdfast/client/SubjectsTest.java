@@ -157,6 +157,26 @@ class SubjectsTest {
     }
 
     @Test
+    void shouldKeepTheResultsOfACallWhoseRepeatEndsInDoubt() throws Exception {
+        subjects.publish(Message.of("a.1", "x"));
+        var alone = next(node.subjects.published);
+        var accepted = subjects.publish(Message.of("a.2", "x"));
+        var refused = subjects.publish(Message.of("a.3", "x"));
+        answer(alone, NO_HOME);
+        answer(
+                next(node.subjects.published),
+                NO_HOME,
+                MessageResult.newBuilder()
+                        .setError(ScriptedNode.error(ErrorReason.UNAVAILABLE, WriteOutcome.NOT_APPLIED))
+                        .build());
+
+        next(node.subjects.published).to().onError(refusal(ErrorReason.UNAVAILABLE, WriteOutcome.UNKNOWN));
+
+        assertThat(accepted.join()).isEmpty();
+        assertThat(failure(refused).outcome()).isEqualTo(WriteOutcome.UNKNOWN);
+    }
+
+    @Test
     void shouldRepeatAMessageOnlyIfItHadNoEffect() throws Exception {
         var doubtful = subjects.publish(Message.of("a.1", "x"));
         next(node.subjects.published).to().onError(refusal(ErrorReason.OVERLOADED, WriteOutcome.NOT_APPLIED));
