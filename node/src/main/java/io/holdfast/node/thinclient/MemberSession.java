@@ -203,12 +203,9 @@ final class MemberSession {
         return Retry.every(RetryRule.PAUSE, call.shared.timer())
                 .run(
                         attempt,
-                        failure -> isValid() && isWanted.getAsBoolean() && isRepeatableHere(Errors.refusal(failure)));
-    }
-
-    /** Only the client has a new login. */
-    private static boolean isRepeatableHere(Refusal why) {
-        return RetryRule.isRepeatable(why) && why.cure() != Refusal.Cure.NEW_LOGIN;
+                        failure -> isValid()
+                                && isWanted.getAsBoolean()
+                                && RetryRule.isRepeatableByNode(Errors.refusal(failure)));
     }
 
     /** The last calls outlive the stream. */

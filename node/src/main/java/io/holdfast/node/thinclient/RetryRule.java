@@ -17,6 +17,11 @@ final class RetryRule {
                 || why.cure() != Cure.NOBODY;
     }
 
+    /** For a call that a node makes for the client. Only the client has a new login. */
+    static boolean isRepeatableByNode(Refusal why) {
+        return isRepeatable(why) && why.cure() != Cure.NEW_LOGIN;
+    }
+
     /** The same refusal, with a time to wait if it is repeatable. */
     static Refusal applyTo(Refusal why) {
         return isRepeatable(why) ? repeatable(why) : why;
