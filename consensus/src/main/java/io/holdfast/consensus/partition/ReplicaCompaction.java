@@ -92,6 +92,16 @@ public final class ReplicaCompaction implements ReplicaComponent {
         return replica.ask(open -> open.log().hasWaste(open.compactedTo()), hibernated -> false);
     }
 
+    /** Counts the trimmed records at the start of its oldest file as waste, if the replica is open and they have at least this size. */
+    public void dropTrimmed(long bytesMin) {
+        replica.ask(
+                open -> {
+                    open.log().dropTrimmed(bytesMin);
+                    return true;
+                },
+                hibernated -> false);
+    }
+
     /** Whether the files of this replica are rid of all replaced records and tombstones before an offset. A log's last record stays. */
     public boolean isCleanBefore(long offset) {
         CompactionState state = state();

@@ -40,6 +40,9 @@ public final class Compactor implements AutoCloseable {
     /** Bytes that a rewrite reads before it checks again whether to stop. */
     private static final int PIECE_BYTES = 1 << 20;
 
+    /** A disk under pressure gets a rewrite for so many trimmed bytes. Other disks wait until the whole segment can go. */
+    private static final int TRIMMED_BYTES_MIN = 256 << 10;
+
     private final ClusterState state;
     private final MetadataClient metadata;
     private final RecordHolders holders;
@@ -165,6 +168,9 @@ public final class Compactor implements AutoCloseable {
 
     /** Rewrites at most one group of segments, so that a busy partition cannot keep the others waiting. Returns whether it did. */
     private boolean rewrite(PartitionReplica replica) throws IOException {
+        if (state.space().isUnderPressure(state.nodeId())) {
+            replica.compaction().dropTrimmed(TRIMMED_BYTES_MIN);
+        }
         if (!replica.compaction().hasWaste() || !hasRoom()) {
             return false;
         }

@@ -52,6 +52,11 @@ public final class ClusterSpace {
         return disk != null && disk.isNearlyFull();
     }
 
+    public boolean isUnderPressure(int node) {
+        NodeDisk disk = of(node);
+        return disk != null && disk.fill(0) > NodeDisk.PRESSURE_FILL;
+    }
+
     public boolean lacksRoom(int node, GroupId group) {
         NodeDisk disk = of(node);
         return disk != null && disk.lacksRoomFor(group);

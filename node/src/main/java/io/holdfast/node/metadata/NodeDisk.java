@@ -21,6 +21,8 @@ public record NodeDisk(
         long freeBytesMin,
         Map<GroupId, Long> replicaBytes,
         Set<GroupId> refusedCopies) {
+    /** Above this {@link #fill}, a disk is under pressure: its node frees space, even if that takes more work. */
+    public static final double PRESSURE_FILL = 0.85;
 
     public boolean isNearlyFull() {
         return freeBytes < freeBytesMin;

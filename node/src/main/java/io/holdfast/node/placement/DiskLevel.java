@@ -20,7 +20,7 @@ enum DiskLevel {
         if (fill > 1) {
             return FULL;
         }
-        return fill > 0.85 ? HIGH : fill > 0.75 ? MIDDLE : LOW;
+        return fill > NodeDisk.PRESSURE_FILL ? HIGH : fill > 0.75 ? MIDDLE : LOW;
     }
 
     boolean isAbove(DiskLevel other) {

@@ -274,6 +274,18 @@ public final class PartitionLog implements Closeable {
         segments.current().stream().filter(Segment::isErasing).forEach(writer::seal);
     }
 
+    /**
+     * Makes a segment worth a {@link #rewrite} if at least so many of its bytes, and most of them, are trimmed. It takes no more frames.
+     * A {@link #trim} alone deletes only whole segments, and never the newest one.
+     */
+    public void dropTrimmed(long bytesMin) throws IOException {
+        for (Segment segment : segments.current()) {
+            if (segment.dropBefore(offsets.start(), bytesMin)) {
+                writer.seal(segment);
+            }
+        }
+    }
+
     /** Whether {@link #erase} has chosen a segment that is not yet rewritten or trimmed. */
     public boolean isErasing() {
         return segments.current().stream().anyMatch(Segment::isErasing);

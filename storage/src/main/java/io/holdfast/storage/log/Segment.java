@@ -23,7 +23,7 @@ final class Segment implements Closeable {
     static final String INDEX_SUFFIX = ".index";
     static final String REMOVED_SUFFIX = ".removed";
     static final int HEADER_BYTES = SegmentHeader.BYTES;
-    /** Aborts alone cause a rewrite when they have removed one in this many records. */
+    /** Aborts alone cause a rewrite when they have removed one in this many records, and trims when they have left no more. */
     private static final int WASTEFUL_PART = 4;
 
     private final SegmentName name;
@@ -44,6 +44,9 @@ final class Segment implements Closeable {
 
     /** Whether it must be rewritten, however few records are removed. Only in memory. */
     private volatile boolean isErasing;
+
+    /** A rewrite is due that leaves out the batches before this offset; 0 if none is. Only in memory. */
+    private volatile long droppedTo;
 
     private volatile boolean areNamesFlushed;
     /** Whether the name of the file of removed offsets may not be on disk. */
@@ -210,10 +213,35 @@ final class Segment implements Closeable {
      */
     boolean isWasteful(long compactedTo) {
         long gone = removed().size();
-        return gone > 0
-                && (isErasing
-                        || baseOffset < compactedTo
-                        || gone >= (double) (nextOffset - baseOffset) / WASTEFUL_PART);
+        return droppedTo > 0
+                || (gone > 0
+                        && (isErasing
+                                || baseOffset < compactedTo
+                                || gone >= (double) (nextOffset - baseOffset) / WASTEFUL_PART));
+    }
+
+    /**
+     * Makes it {@link #isWasteful wasteful} if most of its bytes are trimmed. Returns whether it is.
+     *
+     * @param start the first offset of the log
+     * @param bytesMin fewer trimmed bytes are not worth a rewrite
+     */
+    boolean dropBefore(long start, long bytesMin) throws IOException {
+        if (baseOffset < 0 || start <= baseOffset) {
+            return false;
+        }
+        long trimmed = start >= nextOffset()
+                ? appliedBytes
+                : index.get(index.lastAtMost(BatchEntry::baseOffset, start)).position();
+        if (trimmed >= bytesMin && size() - trimmed <= size() / WASTEFUL_PART) {
+            droppedTo = start;
+        }
+        return droppedTo > 0;
+    }
+
+    /** The offset from which a rewrite copies. */
+    long keptFrom() {
+        return Math.max(droppedTo, baseOffset);
     }
 
     /** Makes it {@link #isWasteful wasteful} if it has the bytes of a removed record of this range. */

@@ -176,7 +176,7 @@ public final class SegmentRewrite {
         target = fresh;
         for (int i = 0; i < sources.size(); i++) {
             Segment source = sources.get(i);
-            long at = Math.max(0, source.baseOffset());
+            long at = source.keptFrom();
             while (source.baseOffset() >= 0 && at < source.nextOffset()) {
                 if (stop.getAsBoolean()) {
                     return false;

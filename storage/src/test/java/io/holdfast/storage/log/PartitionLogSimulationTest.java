@@ -158,6 +158,9 @@ class PartitionLogSimulationTest {
         private void rewrite() throws Exception {
             SegmentRewrite ready = rewrite;
             if (ready == null) {
+                if (random.nextBoolean()) {
+                    log.dropTrimmed(1);
+                }
                 rewrite = log.rewrite(applied, random.nextInt((int) applied + 2), Long.MAX_VALUE);
                 if (rewrite != null) {
                     assertThat(rewrite.run(() -> false)).isTrue();

@@ -659,6 +659,30 @@ class PartitionLogTest {
         assertThat(log.rewrite(5, Long.MAX_VALUE, 5)).isNotNull();
     }
 
+    @Test
+    void shouldFreeTheTrimmedBytesOfTheNewestSegmentOnlyOnDemand() throws Exception {
+        PartitionLog log = open(LogCheckpoint.EMPTY);
+        for (int index = 1; index <= 10; index++) {
+            append(log, index, "a");
+        }
+        log.trim(5);
+        log.dropTrimmed(1);
+        assertThat(log.hasWaste(0)).as("half of it is kept").isFalse();
+        log.trim(9);
+        assertThat(log.hasWaste(0)).isFalse();
+        log.dropTrimmed(1 << 20);
+        assertThat(log.hasWaste(0)).as("too few bytes").isFalse();
+
+        log.dropTrimmed(1);
+        SegmentRewrite rewrite = log.rewrite(10, Long.MAX_VALUE, 0);
+        assertThat(rewrite.run(() -> false)).isTrue();
+        assertThat(log.replace(rewrite)).isTrue();
+
+        assertThat(rewrite.bytesAfter()).isLessThan(rewrite.bytesBefore() / 4);
+        assertThat(log.hasWaste(0)).isFalse();
+        assertThat(log.read(9, 10, 1000).batches()).hasSize(1);
+    }
+
     /** The last segment can be rewritten, too. A write may arrive before the old files are deleted. */
     @Test
     void shouldWriteOnWhileWhatWasWrittenAnewIsStillThereAsItWas() throws Exception {
