@@ -6,21 +6,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.NodeState;
+import io.holdfast.client.Position;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ProducerSettings;
+import io.holdfast.client.ReaderSettings;
 import io.holdfast.client.ReplicaDescription;
 import io.holdfast.client.ReplicaRole;
+import io.holdfast.client.TopicConfig;
 import io.holdfast.client.TopicPartition;
+import io.holdfast.consensus.metadata.FeatureLevel;
 import io.holdfast.v1.LogServiceGrpc;
 import io.holdfast.v1.ReadRequest;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A setting makes nodes nearly full. The scenarios full-disk and growing-topic fill real disks. */
 @Tag("both-engines")
@@ -60,6 +66,38 @@ class FullDiskIT {
             writeToAll(producer);
 
             awaitAll(cluster, client, 3, "busy", replica -> replica.highWatermark() >= 3);
+            cluster.passed();
+        }
+    }
+
+    @Test
+    void shouldMoveLessThanAnObjectToTheTierAndFreeItsSpace(@TempDir Path store) throws IOException {
+        try (EmbeddedCluster cluster = EmbeddedCluster.startWith(1, List.of("storage.compaction-lag=1s"));
+                HoldfastClient client = cluster.connect()) {
+            await(
+                    "the feature level",
+                    PATIENCE,
+                    () -> client.cluster().describe().featureLevel() == FeatureLevel.KNOWN);
+            client.tier().set(store.toString(), "");
+            client.topics()
+                    .create(
+                            "slow",
+                            TopicConfig.builder()
+                                    .partitions(1)
+                                    .replicas(1)
+                                    .retainLocalBytes(0L)
+                                    .build());
+            TierCluster.write(client, "slow", 0, 0, 400);
+
+            cluster.restartWith(1, FULL);
+
+            await(
+                    "the space",
+                    PATIENCE,
+                    () -> cluster.replicas(client, 1, "slow").get(0).bytesOnDisk() < 100_000);
+            assertThat(TierCluster.numbers(
+                            client, ReaderSettings.builder("slow").from(Position.earliest())))
+                    .isEqualTo(TierCluster.range(0, 400));
             cluster.passed();
         }
     }

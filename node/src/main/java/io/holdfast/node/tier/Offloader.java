@@ -12,6 +12,7 @@ import io.holdfast.consensus.tier.ReplicaTier.Work;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.deletion.Cause;
 import io.holdfast.node.deletion.RecordHolders;
+import io.holdfast.node.metadata.ClusterSpace;
 import io.holdfast.node.metadata.NodeDisk;
 import io.holdfast.node.replica.RoomRules;
 import io.holdfast.node.request.NodeContext;
@@ -35,7 +36,7 @@ import org.slf4j.event.Level;
 
 /**
  * Moves the records that are beyond the local limits of their topics to the tier, in partitions that this node leads. A partition has one
- * object under way. The steps of an {@link Upload} need no memory of earlier ones, so another leader just begins again. Any thread.
+ * object under way. It waits for a whole object, unless the disk of one of its replicas needs the space. The steps of an {@link Upload} need no memory of earlier ones, so another leader just begins again. Any thread.
  */
 final class Offloader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Offloader.class);
@@ -44,6 +45,9 @@ final class Offloader implements AutoCloseable {
     private static final int THREADS = 4;
     private static final long FILE_BYTES_MIN = 1 << 20;
     private static final long PAUSE_SECONDS_MAX = 60;
+    /** A disk can stay nearly full for days, and must not cause an object for each record. */
+    private static final long TINY_OBJECT_SECONDS = 30;
+
     private static final long STALLED_SECONDS = 120;
     private static final Duration METADATA_PATIENCE = Duration.ofSeconds(10);
 
@@ -61,7 +65,7 @@ final class Offloader implements AutoCloseable {
 
     private static final class Progress {
         volatile boolean isBusy;
-        volatile long sinceNanos;
+        volatile long sinceNanos = System.nanoTime() - TimeUnit.SECONDS.toNanos(TINY_OBJECT_SECONDS);
         /** Attempts in a row that have moved nothing. Each leaves garbage, so they become rarer. */
         volatile int failures;
 
@@ -69,7 +73,11 @@ final class Offloader implements AutoCloseable {
 
         boolean isPaused() {
             long seconds = Math.min(PAUSE_SECONDS_MAX, 1L << Math.max(0, failures - 1));
-            return failures > 0 && System.nanoTime() - sinceNanos < TimeUnit.SECONDS.toNanos(seconds);
+            return failures > 0 && !hasRested(seconds);
+        }
+
+        boolean hasRested(long seconds) {
+            return System.nanoTime() - sinceNanos >= TimeUnit.SECONDS.toNanos(seconds);
         }
     }
 
@@ -130,7 +138,7 @@ final class Offloader implements AutoCloseable {
                 replica.tier()
                         .report(Work.UPLOAD, "no upload of this node has ended for over " + STALLED_SECONDS + " s");
             }
-        } else if (!hasFullObject(replica)) {
+        } else if (!hasObject(replica, progress)) {
             progress.failures = 0;
             replica.tier().report(Work.UPLOAD, null);
         } else if (!progress.isPaused()) {
@@ -140,8 +148,17 @@ final class Offloader implements AutoCloseable {
         }
     }
 
-    private boolean hasFullObject(PartitionReplica replica) {
-        return bytesBefore(replica.log(), limit(replica)) >= node.config().tierObjectBytes();
+    private boolean hasObject(PartitionReplica replica, Progress progress) {
+        ClusterSpace space = node.state().space();
+        List<Integer> nodes = node.state().placement(replica.group().group());
+        long bytesMin = node.config().tierObjectBytes();
+        if (nodes.stream().anyMatch(space::isNearlyFull)
+                && (progress.failures > 0 || progress.hasRested(TINY_OBJECT_SECONDS))) {
+            bytesMin = 1;
+        } else if (nodes.stream().anyMatch(space::isUnderPressure)) {
+            bytesMin = Math.min(bytesMin, FILE_BYTES_MIN);
+        }
+        return bytesBefore(replica.log(), limit(replica)) >= bytesMin;
     }
 
     private static long bytesBefore(ReplicaLog log, long offset) {
@@ -176,7 +193,8 @@ final class Offloader implements AutoCloseable {
                 bytes = new Upload(replica, stores.current(), replica.commands()::commit, new Plan(replica))
                         .run(folder);
                 uploadedBytes.add(bytes);
-                hasMore = bytes > 0 && hasFullObject(replica);
+                progress.sinceNanos = System.nanoTime();
+                hasMore = bytes > 0 && hasObject(replica, progress);
             }
         } catch (IOException | RuntimeException e) {
             problem = "an upload has failed: " + FutureFailures.of(e).getMessage();
