@@ -127,7 +127,7 @@ public final class HealthWatch implements Closeable {
     private void examine() {
         noticeReturn();
         boolean wasLoading = state.isLoading(); // before the round, which must have seen the confirmed metadata
-        HealthReport.Builder report = checks.round(isReturning);
+        HealthReport.Builder report = checks.round(isReturning).setLacksStore(health.lacksStore(state.nodeId()));
         String before = notReady;
         report(report.setNotReady(before)); // readiness depends on it
         String why = Readiness.whyNot(

@@ -49,6 +49,8 @@ public final class ClusterHealth {
     private final Set<Integer> silent = ConcurrentHashMap.newKeySet();
     private volatile Supplier<List<Peer>> metadataVoters = List::of;
 
+    private volatile boolean lacksStoreHere;
+
     private record Heard(String incarnation, HealthReport report, Map<GroupId, ReplicaState> replicas) {}
 
     ClusterHealth(ClusterState state) {
@@ -99,7 +101,16 @@ public final class ClusterHealth {
                 : report;
     }
 
+    public void setLacksStore(boolean lacksStore) {
+        lacksStoreHere = lacksStore;
+    }
+
     // ---- questions
+
+    /** Whether a node cannot use the store of the tier, although another one can. */
+    public boolean lacksStore(int node) {
+        return node == state.nodeId() ? lacksStoreHere : report(node).getLacksStore();
+    }
 
     /** DOWN, EMPTY or STARTING if that holds for all replicas of a node. Otherwise IN_SYNC: its report names the exceptions. */
     public ReplicaState ofNode(int node) {

@@ -18,7 +18,8 @@ import java.util.function.BooleanSupplier;
 /**
  * Transfers leaderships to the preferred leader, the first replica of each partition whose disk is not sick, so that the load is
  * distributed. Few transfers at a time, only to a member that is ready, intact and caught up, and only after the leader has been stable for
- * some seconds. A node whose disk is nearly full does not wait, and takes any such member.
+ * some seconds. A node whose disk is nearly full does not wait, and takes any such member. A node that lacks the store of the tier takes
+ * any such member too, for the partitions that need the store.
  */
 final class LeaderSpread {
     private static final long QUIET_NANOS = 3_000_000_000L;
@@ -60,10 +61,13 @@ final class LeaderSpread {
             if (replica == null || topic == null || (!isFull && now - leading.getValue() < QUIET_NANOS)) {
                 continue;
             }
+            boolean mustLeave = isFull || Successors.lacksStore(state, leading.getKey(), self);
+            Fitness worst = isFull ? Fitness.WITHOUT_STORE : Fitness.READY;
             Optional<Integer> next = topic.getAssignments(leading.getKey().partition()).getReplicaNodesList().stream()
                     .filter(node -> !state.disks().standsAside(node, leading.getKey()))
-                    .limit(isFull ? Long.MAX_VALUE : 1)
-                    .filter(node -> node != self && Successors.fitness(state, replica.group(), node) == Fitness.READY)
+                    .limit(mustLeave ? Long.MAX_VALUE : 1)
+                    .filter(node -> node != self
+                            && Successors.fitness(state, replica.group(), node).compareTo(worst) <= 0)
                     .findFirst();
             if (next.isPresent()) {
                 transfer(replica.group(), next.get());

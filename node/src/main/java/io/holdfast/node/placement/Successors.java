@@ -1,5 +1,6 @@
 package io.holdfast.node.placement;
 
+import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
 import io.holdfast.node.metadata.ClusterState;
@@ -14,6 +15,8 @@ public final class Successors {
     /** How well a member could lead. The best comes first. */
     public enum Fitness {
         READY,
+        /** It would move no records to the tier. */
+        WITHOUT_STORE,
         /** It could win the election, but would accept no writes until its node has started and applied the log. */
         NOT_READY,
         /** Its disk is nearly full, so it would accept no records. */
@@ -50,6 +53,14 @@ public final class Successors {
         if (state.space().isNearlyFull(node)) {
             return Fitness.FULL;
         }
-        return state.health().isReady(node) ? Fitness.READY : Fitness.NOT_READY;
+        if (!state.health().isReady(node)) {
+            return Fitness.NOT_READY;
+        }
+        return lacksStore(state, group.group(), node) ? Fitness.WITHOUT_STORE : Fitness.READY;
+    }
+
+    /** Whether the group needs the store of the tier, and the node cannot use it. */
+    static boolean lacksStore(ClusterState state, GroupId group, int node) {
+        return state.health().lacksStore(node) && state.image().tier().has(group.topicId());
     }
 }

@@ -65,7 +65,7 @@ final class TierOperations implements AutoCloseable {
     }
 
     /** @param folder for temporary files */
-    TierOperations(NodeContext node, TierOwnership ownership, Path folder) {
+    TierOperations(NodeContext node, TierOwnership ownership, StoreWatch watch, Path folder) {
         this.node = node;
         this.ownership = ownership;
         this.folder = folder;
@@ -78,6 +78,7 @@ final class TierOperations implements AutoCloseable {
         node.api()
                 .addInternal(ApiService.of(TierNodeServiceGrpc.getServiceDescriptor())
                         .unary(TierNodeServiceGrpc.getFindObjectMethod(), (context, request) -> find(request))
+                        .unary(TierNodeServiceGrpc.getTryStoreMethod(), (context, request) -> watch.tryHere())
                         .unary(
                                 TierNodeServiceGrpc.getConfirmHomeMethod(),
                                 (context, request) -> ownership.confirm(request))

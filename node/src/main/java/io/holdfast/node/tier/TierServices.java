@@ -22,6 +22,7 @@ public final class TierServices implements AutoCloseable {
     private final Offloader offloader;
     private final TierOwnership ownership;
     private final TierSweeper sweeper;
+    private final StoreWatch watch;
     private final TierOperations operations;
 
     /** @param folder for objects on their way */
@@ -38,7 +39,8 @@ public final class TierServices implements AutoCloseable {
         offloader = new Offloader(node, stores, holders, folder);
         ownership = new TierOwnership(node, stores, home, self, folder);
         sweeper = new TierSweeper(node, stores, ownership, offloader::isUploading);
-        operations = new TierOperations(node, ownership, folder);
+        watch = new StoreWatch(node, stores, folder);
+        operations = new TierOperations(node, ownership, watch, folder);
         MetricRegistry registry = node.metrics().registry();
         registry.register("holdfast.tier.uploaded.bytes", (Gauge<Long>) offloader::uploadedBytes);
         registry.register("holdfast.tier.downloaded.bytes", (Gauge<Long>) downloads::downloadedBytes);
@@ -75,6 +77,7 @@ public final class TierServices implements AutoCloseable {
     @Override
     public void close() {
         operations.close();
+        watch.close();
         sweeper.close();
         ownership.close();
         offloader.close();

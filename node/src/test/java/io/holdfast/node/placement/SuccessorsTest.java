@@ -6,14 +6,20 @@ import com.google.common.reflect.Reflection;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Peer;
 import io.holdfast.consensus.raft.ReplicatedGroup;
+import io.holdfast.internal.v1.CreateTopicCommand;
 import io.holdfast.internal.v1.HealthReport;
+import io.holdfast.internal.v1.MetadataCommand;
 import io.holdfast.internal.v1.NodeRow;
+import io.holdfast.internal.v1.PartitionAssignment;
 import io.holdfast.internal.v1.PartitionEngine;
+import io.holdfast.internal.v1.TierMetadataCommand;
 import io.holdfast.node.metadata.ClusterHealth;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.NodeDisk;
 import io.holdfast.node.placement.Successors.Fitness;
 import io.holdfast.node.replica.MetadataLog;
+import io.holdfast.v1.TierStore;
+import io.holdfast.v1.TopicConfig;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +38,7 @@ class SuccessorsTest {
             HealthReport.newBuilder().setMetadataVersion(1).build();
 
     private final ClusterState state = new ClusterState("c", 1);
+    private final MetadataLog metadata = new MetadataLog(PartitionEngine.PARTITION_ENGINE_RATIS);
     private final Set<Integer> behind = new HashSet<>();
     private final ReplicatedGroup group =
             Reflection.newProxy(ReplicatedGroup.class, (proxy, method, arguments) -> switch (method.getName()) {
@@ -43,7 +50,6 @@ class SuccessorsTest {
 
     @BeforeEach
     void register() {
-        MetadataLog metadata = new MetadataLog(PartitionEngine.PARTITION_ENGINE_RATIS);
         for (Peer member : MEMBERS) {
             metadata.register(NodeRow.newBuilder()
                     .setNodeId(member.nodeId())
@@ -80,6 +86,26 @@ class SuccessorsTest {
 
         assertThat(successors(Fitness.NOT_READY)).containsExactly(3);
         assertThat(successors(Fitness.FULL)).containsExactly(3, 2);
+    }
+
+    @Test
+    void shouldAvoidANodeWithoutTheStoreOnlyForTopicsWithALocalLimit() {
+        state.health()
+                .reported(2, INCARNATION, READY.toBuilder().setLacksStore(true).build());
+        assertThat(successors(Fitness.READY)).containsExactly(2, 3);
+
+        metadata.apply(MetadataCommand.newBuilder()
+                .setTier(TierMetadataCommand.newBuilder()
+                        .setSetStore(TierStore.newBuilder().setPlace("/tier"))));
+        metadata.apply(MetadataCommand.newBuilder()
+                .setCreateTopic(CreateTopicCommand.newBuilder()
+                        .setName("events")
+                        .setConfig(TopicConfig.newBuilder().setRetainLocalBytes(0))
+                        .addAssignments(PartitionAssignment.newBuilder().addAllReplicaNodes(List.of(1, 2, 3)))));
+        state.publish(metadata.image());
+
+        assertThat(successors(Fitness.READY)).containsExactly(3);
+        assertThat(successors(Fitness.NOT_READY)).containsExactly(3, 2);
     }
 
     @Test
