@@ -20,6 +20,8 @@ public enum Ability {
     READS("make reads of a disk fail"),
     /** Filling the disk of a node. */
     SMALL_DISK("fill a disk"),
+    /** A {@link FaultyBucket} for the tier. */
+    BUCKET("run a bucket that fails"),
     /** No fault: reading the heap, the threads and the open files of a node. */
     USAGE("measure the resources of a node"),
     /** No fault: the library is on the class path. The release archive does not have it. */

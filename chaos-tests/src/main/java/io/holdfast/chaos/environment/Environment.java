@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -121,6 +122,20 @@ public interface Environment extends AutoCloseable {
     }
 
     Path dataDirectory(int node);
+
+    /** Starts the {@link #bucket}. Call it before the first start of the nodes. */
+    default void startBucket() throws IOException {
+        throw new UnsupportedOperationException(Ability.BUCKET.words());
+    }
+
+    /** All nodes reach it with TLS, each with its {@link #accessKey}. Empty unless it was started. */
+    default Optional<FaultyBucket> bucket() {
+        return Optional.empty();
+    }
+
+    static String accessKey(int node) {
+        return "node" + node;
+    }
 
     /** A folder that all nodes reach under this path. No fault of a disk affects it. */
     default Path sharedFolder() {

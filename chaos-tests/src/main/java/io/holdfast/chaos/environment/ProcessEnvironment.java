@@ -6,6 +6,7 @@ import io.holdfast.cli.local.LocalNode;
 import io.holdfast.client.ClientSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -38,14 +40,18 @@ public final class ProcessEnvironment implements Environment {
     private final int smallDiskMebibytes;
     private final Map<Integer, SmallDisk> smallDisks = new HashMap<>();
     private final Map<Integer, FaultyDisk> disks = new HashMap<>();
+    private final List<String> jvmOptions;
+    private @Nullable FaultyBucket bucket;
 
     private ProcessEnvironment(
             LocalCluster cluster,
             @Nullable PrivateNetwork network,
             @Nullable Path faultLibrary,
             @Nullable Path wireProgram,
-            int smallDiskMebibytes) {
+            int smallDiskMebibytes,
+            List<String> jvmOptions) {
         this.cluster = cluster;
+        this.jvmOptions = jvmOptions;
         this.network = network;
         this.faultLibrary = faultLibrary;
         this.wireProgram = wireProgram;
@@ -87,7 +93,8 @@ public final class ProcessEnvironment implements Environment {
                 network,
                 canCompile ? FaultyDisk.compile(folder) : null,
                 canCompile && isInside ? NativeCode.compile(folder, "wire.c", "wire") : null,
-                isInside ? smallDiskMebibytes : 0);
+                isInside ? smallDiskMebibytes : 0,
+                jvmOptions);
         for (int node = 1; node <= nodes; node++) {
             created.equip(node);
         }
@@ -158,7 +165,7 @@ public final class ProcessEnvironment implements Environment {
 
     @Override
     public Set<Ability> abilities() {
-        Set<Ability> all = EnumSet.of(Ability.PROCESSES, Ability.FILES);
+        Set<Ability> all = EnumSet.of(Ability.PROCESSES, Ability.FILES, Ability.BUCKET);
         if (network != null) {
             all.addAll(Set.of(Ability.LINKS, Ability.SMALL_DISK));
         }
@@ -198,6 +205,24 @@ public final class ProcessEnvironment implements Environment {
     @Override
     public Path dataDirectory(int node) {
         return cluster.node(node).dataDirectory();
+    }
+
+    @Override
+    public void startBucket() throws IOException {
+        InetAddress address = network == null
+                ? InetAddress.getLoopbackAddress()
+                : InetAddress.ofLiteral(PrivateNetwork.host(CLIENTS));
+        bucket = FaultyBucket.startWithTls(address, cluster.folder().resolve("bucket.p12"));
+        for (LocalNode node : cluster.nodes()) {
+            List<String> options = new ArrayList<>(jvmOptions);
+            options.addAll(bucket.jvmOptions(Environment.accessKey(node.id())));
+            node.setMoreJvmOptions(options);
+        }
+    }
+
+    @Override
+    public Optional<FaultyBucket> bucket() {
+        return Optional.ofNullable(bucket);
     }
 
     @Override
@@ -438,6 +463,7 @@ public final class ProcessEnvironment implements Environment {
 
     @Override
     public void close() {
+        bucket().ifPresent(FaultyBucket::close);
         for (int node : nodes()) {
             try {
                 goOn(node);

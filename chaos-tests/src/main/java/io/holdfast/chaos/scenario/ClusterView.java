@@ -12,6 +12,7 @@ import io.holdfast.client.PartitionDescription;
 import io.holdfast.client.Position;
 import io.holdfast.client.ReplicaDescription;
 import io.holdfast.client.ReplicaRole;
+import io.holdfast.client.ReplicaTier;
 import io.holdfast.client.Topic;
 import io.holdfast.client.TopicPartition;
 import io.holdfast.v1.GetRoutesRequest;
@@ -83,6 +84,16 @@ final class ClusterView {
             return leader[0] != 0;
         });
         return leader[0];
+    }
+
+    /** Of the first partition of a topic. */
+    List<ReplicaTier> tiers(String topic, List<Integer> nodes) {
+        return nodes.stream()
+                .flatMap(node -> client.cluster().describe(environment.address(node)).replicas().stream())
+                .filter(replica -> replica.partition().equals(TopicPartition.of(topic, 0)))
+                .map(ReplicaDescription::tier)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     int metadataLeader(IntPredicate isWanted) {

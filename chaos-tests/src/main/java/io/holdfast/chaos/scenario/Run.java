@@ -2,6 +2,7 @@ package io.holdfast.chaos.scenario;
 
 import io.holdfast.chaos.environment.Ability;
 import io.holdfast.chaos.environment.Environment;
+import io.holdfast.chaos.environment.FaultyBucket;
 import io.holdfast.chaos.environment.Wire;
 import io.holdfast.chaos.workload.HeldDelivery;
 import io.holdfast.chaos.workload.Workload;
@@ -9,6 +10,7 @@ import io.holdfast.cli.local.LocalCluster;
 import io.holdfast.client.Engine;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.NodeState;
+import io.holdfast.client.ReplicaTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -471,6 +473,40 @@ public final class Run {
             Files.move(away, folder);
             log.end(Environment.CLIENTS, "store", "mount");
         }
+    }
+
+    /** The bucket has a fault during a step. */
+    void withFaultyBucket(FaultyBucket.Fault fault, Scenario.Faults step) throws Exception {
+        FaultyBucket bucket = environment.bucket().orElseThrow();
+        bucket.set(fault);
+        log.begin(
+                Environment.CLIENTS,
+                "store",
+                fault.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        try {
+            step.inject(this);
+        } finally {
+            bucket.set(FaultyBucket.Fault.NONE);
+            log.end(Environment.CLIENTS, "store", "mend-bucket");
+        }
+    }
+
+    /** The bucket refuses the key of one node during a step. */
+    void withoutBucket(int node, Scenario.Faults step) throws Exception {
+        FaultyBucket bucket = environment.bucket().orElseThrow();
+        bucket.refuse(Environment.accessKey(node));
+        log.begin(node, "store", "withdraw-key");
+        try {
+            step.inject(this);
+        } finally {
+            bucket.refuse(null);
+            log.end(node, "store", "return-key");
+        }
+    }
+
+    /** What each replica of a topic's first partition knows of its objects. */
+    List<ReplicaTier> tiers(String topic) {
+        return cluster.tiers(topic, nodes());
     }
 
     /** Kills a node and deletes its data. It keeps its settings. */

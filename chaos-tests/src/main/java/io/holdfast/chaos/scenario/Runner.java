@@ -71,6 +71,9 @@ public final class Runner {
             while (environment.nodes().size() < Scenario.NODES) {
                 environment.add();
             }
+            if (scenario.needs().contains(Ability.BUCKET)) {
+                environment.startBucket();
+            }
             RunState.starting(environment).save(folder);
             Output.error(scenario.name() + ": starting " + environment.nodes().size() + " nodes in "
                     + environment.kind() + ", seed " + seed);

@@ -1,5 +1,6 @@
 package io.holdfast.chaos.scenario;
 
+import static io.holdfast.chaos.environment.Ability.BUCKET;
 import static io.holdfast.chaos.environment.Ability.CLOCK;
 import static io.holdfast.chaos.environment.Ability.FILES;
 import static io.holdfast.chaos.environment.Ability.LINKS;
@@ -251,6 +252,15 @@ public final class Scenarios {
                             FILES,
                             POWER)
                     .configured(TierScripts.SMALL_OBJECTS)
+                    .with(LogWorkload.of(LogShape.TIERED)),
+            Scenario.of(
+                            "tier-bucket",
+                            "a bucket with TLS stalls, gives wrong answers or refuses the leader, and a disk is nearly full",
+                            TierScripts::bucketAndDisk,
+                            BUCKET,
+                            SMALL_DISK)
+                    .configured(TierScripts.SMALL_OBJECTS)
+                    .withSmallDisks(SMALL_DISK_MEBIBYTES, "  disk-free-min: 16MiB")
                     .with(LogWorkload.of(LogShape.TIERED)),
             Scenario.of(
                             "new-replica",

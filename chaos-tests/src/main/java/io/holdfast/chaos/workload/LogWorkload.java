@@ -1,6 +1,7 @@
 package io.holdfast.chaos.workload;
 
 import io.holdfast.chaos.environment.Environment;
+import io.holdfast.chaos.environment.FaultyBucket;
 import io.holdfast.chaos.history.Event.Type;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Position;
@@ -47,8 +48,13 @@ public final class LogWorkload extends Workload {
     @Override
     public void prepare() {
         if (shape.localBytes() > 0) {
-            Path store = environment().sharedFolder();
-            make(() -> client().tier().set(store.toString(), ""));
+            make(() -> environment()
+                    .bucket()
+                    .ifPresentOrElse(
+                            bucket -> client().tier()
+                                    .set(FaultyBucket.PLACE, bucket.endpoint().toString()),
+                            () -> client().tier()
+                                    .set(environment().sharedFolder().toString(), "")));
         }
         createTopic(shape.topic(), shape.config());
         fill();
@@ -66,6 +72,9 @@ public final class LogWorkload extends Workload {
                             node % shape.partitions(), "n" + node, environment().address(node)));
         }
         startClient("poller-leader", new Poller(0, "leader", null));
+        if (shape.localBytes() > 0) {
+            startClient("poller-slow", new SlowPoller());
+        }
     }
 
     /** Writes the records that exist before the first fault. All of them are acknowledged. */
@@ -108,7 +117,7 @@ public final class LogWorkload extends Workload {
     }
 
     /** Follows a partition. After a failure it continues at the same offset, or sometimes at the start of the next partition. */
-    private final class Poller implements Step {
+    private class Poller implements Step {
         private final String node;
         private final @Nullable String address;
         private final long process = history().newProcess();
@@ -148,7 +157,7 @@ public final class LogWorkload extends Workload {
                 while (record != null) {
                     records.add(List.of(record.offset(), number(record.value())));
                     next = record.offset() + 1;
-                    record = records.size() < RECORDS_PER_POLL ? from.poll(Duration.ZERO) : null;
+                    record = records.size() < recordsPerPoll() ? from.poll(Duration.ZERO) : null;
                 }
                 complete(Type.OK, records);
             } catch (HoldfastException e) {
@@ -164,8 +173,16 @@ public final class LogWorkload extends Workload {
             }
         }
 
+        int recordsPerPoll() {
+            return RECORDS_PER_POLL;
+        }
+
+        ReaderSettings.Builder settings() {
+            return ReaderSettings.builder(shape.topic());
+        }
+
         private Reader open() {
-            ReaderSettings settings = ReaderSettings.builder(shape.topic())
+            ReaderSettings settings = settings()
                     .partition(key)
                     .from(next == 0 ? Position.earliest() : Position.offset(next))
                     .follow(true)
@@ -185,6 +202,29 @@ public final class LogWorkload extends Workload {
             if (reader != null) {
                 reader.close();
             }
+        }
+    }
+
+    /** Falls behind the senders, so that its records are in the tier. */
+    private final class SlowPoller extends Poller {
+        SlowPoller() {
+            super(0, "slow", null);
+        }
+
+        @Override
+        int recordsPerPoll() {
+            return 5;
+        }
+
+        @Override
+        ReaderSettings.Builder settings() {
+            return super.settings().bytesAheadMax(64 << 10);
+        }
+
+        @Override
+        public void take(Random random) {
+            super.take(random);
+            pause(random.nextInt(2_000));
         }
     }
 

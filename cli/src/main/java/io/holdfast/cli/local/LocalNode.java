@@ -60,7 +60,7 @@ public final class LocalNode {
     }
 
     /** JVM options for the next start, in addition to the usual ones. */
-    void setMoreJvmOptions(List<String> options) {
+    public void setMoreJvmOptions(List<String> options) {
         moreJvmOptions = List.copyOf(options);
     }
 
