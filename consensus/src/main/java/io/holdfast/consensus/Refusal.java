@@ -30,6 +30,13 @@ public final class Refusal extends RuntimeException {
     /** A fact of OVERLOADED: the partition is hibernated, and must wait for other partitions. */
     public static final String AWAITS_ACTIVATION = "awaits_activation";
 
+    /** A fact of UNAVAILABLE: the records are in the tier, and not here yet. The value is {@link #DOWNLOADING} or {@link #STORE_FAILS}. */
+    private static final String TIER = "tier";
+
+    private static final String DOWNLOADING = "downloading";
+    private static final String STORE_FAILS = "store_fails";
+    /** A fact of a download: see {@link #precedence}. */
+    private static final String PRECEDENCE_MS = "precedence_ms";
     /** A fact of UNAVAILABLE: see {@link #loginExpired}. */
     private static final String LOGIN_EXPIRED = "login_expired";
 
@@ -199,10 +206,10 @@ public final class Refusal extends RuntimeException {
         };
     }
 
-    /** Whether no leader has answered. One that is busy or behind has. */
+    /** Whether no leader has answered. One that is busy, is behind or waits for the tier has. */
     public boolean isUnanswered() {
         return switch (cure()) {
-            case WAITING -> true;
+            case WAITING -> !isOfTier();
             case RETRY -> reason == ErrorReason.ERROR_REASON_DEADLINE_EXPIRED;
             case NEW_LOGIN, NOBODY -> false;
         };
@@ -249,19 +256,48 @@ public final class Refusal extends RuntimeException {
                 "use the cluster of its source, or run holdfast mirror promote: " + what + " is a read-only mirror");
     }
 
-    /** UNAVAILABLE, for a read that has started work without which it cannot continue. */
-    public static Refusal until(CompletableFuture<Void> awaited, String message) {
+    /** UNAVAILABLE, for a read that the store of the tier cannot serve now. */
+    public static Refusal storeFails(String message, Duration retryAfter) {
         return new Refusal(
                 ErrorReason.ERROR_REASON_UNAVAILABLE,
                 WriteOutcome.WRITE_OUTCOME_NOT_APPLIED,
                 message,
+                retryAfter,
+                Map.of(TIER, STORE_FAILS));
+    }
+
+    /** UNAVAILABLE, for a read whose download from the tier is under way. See {@link #awaited} and {@link #precedence}. */
+    public static Refusal downloading(CompletableFuture<Void> awaited, Duration precedence) {
+        return new Refusal(
+                ErrorReason.ERROR_REASON_UNAVAILABLE,
+                WriteOutcome.WRITE_OUTCOME_NOT_APPLIED,
+                "try again: the store of the tier has not sent these records yet",
                 Duration.ofMillis(100),
-                Map.of(),
+                precedence.toMillis() > 0
+                        ? Map.of(TIER, DOWNLOADING, PRECEDENCE_MS, Long.toString(precedence.toMillis()))
+                        : Map.of(TIER, DOWNLOADING),
                 awaited);
     }
 
+    /** Whether only records in the tier are refused. The node and the local records of the partition are available. */
+    public boolean isOfTier() {
+        return facts.containsKey(TIER);
+    }
+
+    public boolean isDownloading() {
+        return DOWNLOADING.equals(facts.get(TIER));
+    }
+
     /**
-     * If a failure comes from {@link #until}: completes, on a thread that must not be kept, when the read should be repeated. It never
+     * How long a reader of several partitions should wait for this download before it continues with the others. It is zero, unless an
+     * earlier download of these bytes has left the memory before its reader came back.
+     */
+    public Duration precedence() {
+        return Duration.ofMillis(Long.parseLong(facts.getOrDefault(PRECEDENCE_MS, "0")));
+    }
+
+    /**
+     * If a failure comes from {@link #downloading}: completes, on a thread that must not be kept, when the read should be repeated. It never
      * fails, and the caller may complete it. Null for any other failure.
      */
     public static @Nullable CompletableFuture<Void> awaited(Throwable failure) {

@@ -1,5 +1,6 @@
 package io.holdfast.cli.mirror;
 
+import java.util.Collections;
 import com.google.common.base.Suppliers;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.holdfast.cli.copy.ClusterLevel;
@@ -33,7 +34,9 @@ import java.util.stream.Collectors;
 
 /** Another Holdfast cluster. It reads a partition only if that has or just had new records, so idle ones can hibernate. */
 final class HoldfastSource implements MirrorSource {
+    /** For local records, and as many for those in the source's tier, which can take long. */
     private static final int READS_AT_ONCE = 8;
+
     private static final int READ_BYTES = 1 << 20;
     private static final long POLL_MS = 20;
     private static final long READ_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -42,28 +45,26 @@ final class HoldfastSource implements MirrorSource {
     private final HoldfastClient client;
     private final Supplier<String> clusterId;
     private final ExecutorService readers = Executors.newFixedThreadPool(
-            READS_AT_ONCE,
+            2 * READS_AT_ONCE,
             new ThreadFactoryBuilder()
                     .setDaemon(true)
                     .setNameFormat("mirror-read-%d")
                     .build());
     private final BlockingQueue<Chunk> arrived = new LinkedBlockingQueue<>();
     private volatile Map<TopicPartition, Tail> tails = Map.of();
-    private int reading;
+    /** The partitions that are being read, and whether from the tier. */
+    private final Map<TopicPartition, Boolean> reading = new HashMap<>();
 
-    /** Only the polling thread uses the fields but {@code end}. */
+    /** Only the polling thread uses the fields that are not volatile. */
     private static final class Tail {
         volatile long end;
-        boolean isReading;
+        volatile long localStart;
         long readNanos = System.nanoTime() - BUSY_NANOS;
         long grewNanos = readNanos;
         boolean wasFull;
 
         boolean isDue(long offset, long now) {
-            return !isReading
-                    && (offset < end
-                            || wasFull
-                            || (now - grewNanos < BUSY_NANOS && now - readNanos > READ_AGAIN_NANOS));
+            return offset < end || wasFull || (now - grewNanos < BUSY_NANOS && now - readNanos > READ_AGAIN_NANOS);
         }
     }
 
@@ -89,11 +90,10 @@ final class HoldfastSource implements MirrorSource {
         Map<TopicPartition, Tail> current = new HashMap<>();
         for (MirroredTopic topic : topics.found().values()) {
             for (int p = 0; p < topic.partitions().size(); p++) {
-                current.computeIfAbsent(
-                                        topic.status().partition(p),
-                                        partition -> tails.getOrDefault(partition, new Tail()))
-                                .end =
-                        topic.partitions().get(p).end();
+                Tail tail = current.computeIfAbsent(
+                        topic.status().partition(p), partition -> tails.getOrDefault(partition, new Tail()));
+                tail.end = topic.partitions().get(p).end();
+                tail.localStart = topic.partitions().get(p).localStart();
             }
         }
         tails = current;
@@ -115,17 +115,8 @@ final class HoldfastSource implements MirrorSource {
 
     @Override
     public List<Chunk> poll(Map<TopicPartition, Long> offsets) throws InterruptedException {
-        long now = System.nanoTime();
-        tails.entrySet().stream()
-                .filter(one -> offsets.containsKey(one.getKey())
-                        && one.getValue().isDue(offsets.getOrDefault(one.getKey(), 0L), now))
-                .sorted(Comparator.comparingLong(one -> one.getValue().readNanos - now))
-                .limit(READS_AT_ONCE - reading)
-                .forEach(one -> {
-                    reading++;
-                    one.getValue().isReading = true;
-                    readers.execute(() -> arrived.add(tryRead(one.getKey(), offsets.getOrDefault(one.getKey(), 0L))));
-                });
+        startReads(offsets, false);
+        startReads(offsets, true);
         List<Chunk> chunks = new ArrayList<>();
         for (Chunk chunk = arrived.poll(POLL_MS, TimeUnit.MILLISECONDS); chunk != null; chunk = arrived.poll()) {
             ended(chunk);
@@ -134,10 +125,27 @@ final class HoldfastSource implements MirrorSource {
         return chunks;
     }
 
+    private void startReads(Map<TopicPartition, Long> offsets, boolean inTier) {
+        long now = System.nanoTime();
+        tails.entrySet().stream()
+                .filter(one -> {
+                    Long offset = offsets.get(one.getKey());
+                    return offset != null
+                            && !reading.containsKey(one.getKey())
+                            && (offset < one.getValue().localStart) == inTier
+                            && one.getValue().isDue(offset, now);
+                })
+                .sorted(Comparator.comparingLong(one -> one.getValue().readNanos - now))
+                .limit(READS_AT_ONCE - Collections.frequency(reading.values(), inTier))
+                .forEach(one -> {
+                    reading.put(one.getKey(), inTier);
+                    readers.execute(() -> arrived.add(tryRead(one.getKey(), offsets.getOrDefault(one.getKey(), 0L))));
+                });
+    }
+
     private void ended(Chunk chunk) {
-        reading--;
+        reading.remove(chunk.partition());
         Tail tail = tails.getOrDefault(chunk.partition(), new Tail());
-        tail.isReading = false;
         tail.readNanos = System.nanoTime();
         tail.wasFull = chunk.batches().stream()
                         .mapToLong(one -> one.bytes().remaining())

@@ -18,12 +18,10 @@ import io.holdfast.v1.Start;
 import java.io.IOException;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the log of an open or closed replica: the objects of the tier, and then the local files. Any thread; calls block only for the local disk. Every failure is a {@link Refusal} unless
@@ -425,17 +423,5 @@ public final class ReplicaLog implements ReadableLog {
         return Refusal.of(
                 ErrorReason.ERROR_REASON_UNAVAILABLE,
                 "try again: this replica is replacing its log: " + e.getMessage());
-    }
-
-    /** Starts to download what a read at this offset needs. Null if the read would not wait; otherwise see {@link Refusal#awaited}. */
-    public @Nullable CompletableFuture<Void> download(long offset) {
-        try {
-            if (isOffloaded(offset)) {
-                tier().download(afterGaps(offset));
-            }
-            return null;
-        } catch (Refusal e) {
-            return Refusal.awaited(e);
-        }
     }
 }

@@ -1,5 +1,7 @@
 package io.holdfast.consensus.tier;
 
+import com.google.common.cache.CacheBuilder;
+import java.util.function.LongSupplier;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.memory.MemoryShare;
@@ -30,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A download takes its memory before it begins, and waits if there is none. Its bytes then stay until a reader has finished them, or for a
  * second. So more readers than fit take turns, and do not displace each other's bytes before these are read.
+ *
+ * <p>A reader of several partitions does not wait for a download, and can be slow to come back. So unread bytes stay for minutes if nothing
+ * needs their memory. If they go all the same, their next download has {@link Refusal#precedence}.
  */
 public final class ObjectCache implements AutoCloseable {
     private static final int THREADS = 16;
@@ -40,16 +45,25 @@ public final class ObjectCache implements AutoCloseable {
     private static final long PROTECTED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** Longer than Kafka lets a member of a group pause between two polls, by default. */
+    private static final long UNREAD_KEPT_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private static final long PRECEDENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
     private static final long TICK_MS = 100;
 
     private final Store store;
     private final MemoryShare memory;
     private final ScheduledExecutorService timer;
+    private final LongSupplier clock;
     private final ExecutorService threads = ThreadPools.upTo(THREADS, ThreadPools.daemons("tier-read-%d"));
     private final LongAdder downloadedBytes = new LongAdder();
 
     /** The least recently used first. */
     private final Map<ObjectRange, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** The ranges that were dropped before the reader that wanted them came back, with the nanoseconds that their download took. */
+    private final Map<ObjectRange, Long> missed =
+            CacheBuilder.newBuilder().maximumSize(INDEXES_MAX).<ObjectRange, Long>build().asMap();
 
     private final Queue<Entry> awaitingMemory = new ArrayDeque<>();
     private int unfinished;
@@ -68,7 +82,7 @@ public final class ObjectCache implements AutoCloseable {
         PIECE
     }
 
-    private static final class Entry {
+    private final class Entry {
         final ObjectRange range;
         final Kind kind;
         final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -79,7 +93,12 @@ public final class ObjectCache implements AutoCloseable {
         @Nullable
         Refusal failure;
 
+        final long askedNanos = clock.getAsLong();
+        long precedenceNanos;
         long doneNanos;
+        /** A reader was refused, and none has got the bytes since. */
+        boolean isAwaited;
+
         boolean isRead;
 
         Entry(ObjectRange range, Kind kind) {
@@ -88,11 +107,20 @@ public final class ObjectCache implements AutoCloseable {
         }
 
         boolean isOlderThan(long nanos) {
-            return (bytes != null || failure != null) && System.nanoTime() - doneNanos > nanos;
+            return (bytes != null || failure != null) && clock.getAsLong() - doneNanos > nanos;
+        }
+
+        boolean isExpired() {
+            return isOlderThan(failure != null ? PROTECTED_NANOS : isRead ? KEPT_NANOS : UNREAD_KEPT_NANOS);
         }
     }
 
     public ObjectCache(Store store, MemoryShare memory, ScheduledExecutorService timer) {
+        this(store, memory, timer, System::nanoTime);
+    }
+
+    ObjectCache(Store store, MemoryShare memory, ScheduledExecutorService timer, LongSupplier clock) {
+        this.clock = clock;
         this.store = store;
         this.memory = memory;
         this.timer = timer;
@@ -108,8 +136,7 @@ public final class ObjectCache implements AutoCloseable {
         Entry entry = entries.get(range);
         if (entry == null) {
             if (unfinished >= UNFINISHED_MAX) {
-                throw Refusal.later(
-                        ErrorReason.ERROR_REASON_UNAVAILABLE,
+                throw Refusal.storeFails(
                         "try again later: " + UNFINISHED_MAX + " reads wait for the store of the tier",
                         Duration.ofSeconds(1));
             }
@@ -124,8 +151,10 @@ public final class ObjectCache implements AutoCloseable {
         if (entry.failure != null) {
             throw entry.failure;
         }
+        entry.isAwaited = entry.bytes == null;
         if (entry.bytes == null) {
-            throw Refusal.until(entry.done, "try again: the store of the tier has not sent these records yet");
+            throw Refusal.downloading(
+                    entry.done, Duration.ofNanos(entry.askedNanos + entry.precedenceNanos - clock.getAsLong()));
         }
         return entry.bytes;
     }
@@ -161,6 +190,10 @@ public final class ObjectCache implements AutoCloseable {
             evict(old -> old.kind == Kind.INDEX && old.bytes != null, () -> indexes < INDEXES_MAX);
         }
         Entry entry = new Entry(range, kind);
+        Long tookNanos = missed.remove(range);
+        if (tookNanos != null) {
+            entry.precedenceNanos = Math.min(PRECEDENCE_NANOS_MAX, PROTECTED_NANOS + 2 * tookNanos);
+        }
         entries.put(range, entry);
         unfinished++;
         tickLater();
@@ -169,7 +202,7 @@ public final class ObjectCache implements AutoCloseable {
 
     private long unreadBytes() {
         return entries.values().stream()
-                .filter(entry -> !entry.isRead)
+                .filter(entry -> !entry.isRead && !entry.isOlderThan(KEPT_NANOS))
                 .mapToLong(entry -> entry.range.bytes())
                 .sum();
     }
@@ -193,7 +226,7 @@ public final class ObjectCache implements AutoCloseable {
     }
 
     private synchronized void giveBack() {
-        evict(ObjectCache::isUnprotectedPiece, () -> false);
+        evict(entry -> isUnprotectedPiece(entry) || entry.isOlderThan(KEPT_NANOS), () -> false);
     }
 
     private static boolean isUnprotectedPiece(Entry entry) {
@@ -208,6 +241,9 @@ public final class ObjectCache implements AutoCloseable {
                 oldest.remove();
                 if (entry.bytes != null) {
                     release(entry);
+                    if (entry.isAwaited) {
+                        missed.put(entry.range, entry.doneNanos - entry.askedNanos);
+                    }
                 }
             }
         }
@@ -241,15 +277,14 @@ public final class ObjectCache implements AutoCloseable {
         } catch (DamagedObjectException e) {
             failure = Refusal.of(ErrorReason.ERROR_REASON_DATA_DAMAGED, String.valueOf(e.getMessage()));
         } catch (IOException | RuntimeException e) {
-            failure = Refusal.later(
-                    ErrorReason.ERROR_REASON_UNAVAILABLE,
+            failure = Refusal.storeFails(
                     "try again later: the store of the tier fails: " + e.getMessage(),
                     Duration.ofNanos(PROTECTED_NANOS));
         }
         synchronized (this) {
             entry.bytes = bytes;
             entry.failure = failure;
-            entry.doneNanos = System.nanoTime();
+            entry.doneNanos = clock.getAsLong();
             unfinished--;
             if (bytes == null) {
                 release(entry);
@@ -268,7 +303,7 @@ public final class ObjectCache implements AutoCloseable {
 
     private synchronized void tick() {
         isTickDue = false;
-        evict(entry -> entry.isOlderThan(entry.failure == null ? KEPT_NANOS : PROTECTED_NANOS), () -> false);
+        evict(Entry::isExpired, () -> false);
         startDownloads();
         tickLater();
     }

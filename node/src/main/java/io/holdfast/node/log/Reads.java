@@ -350,7 +350,7 @@ public final class Reads {
     private CompletableFuture<ReadResponse> slice(
             RequestContext context, GroupId group, PartitionReplica replica, ReadRequest request, long offset) {
         return TierWaits.repeat(
-                context.deadlineNanos(),
+                context,
                 executor,
                 () -> context.withMemory(bytesMax(request), grant -> {
                     checkInUse(group, replica);

@@ -35,7 +35,8 @@ final class RemoteReads {
         }
         Calls<ReadRequest, ReadResponse> calls =
                 new Calls<>(context, to, LogServiceGrpc.getReadMethod(), bytesMax, Reads::keep);
-        return GrpcFutures.listenable(calls.now(request.toBuilder().clearWait().build())
+        ReadRequest atOnce = request.toBuilder().clearWait().build();
+        return GrpcFutures.listenable(TierWaits.repeat(context, Runnable::run, () -> calls.now(atOnce))
                 .thenCompose(first -> {
                     if (!Reads.isEmpty(first) || !request.hasWait()) {
                         return CompletableFuture.completedFuture(first);

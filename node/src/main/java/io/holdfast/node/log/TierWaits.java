@@ -1,26 +1,67 @@
 package io.holdfast.node.log;
 
+import io.grpc.StatusRuntimeException;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
+import io.holdfast.node.request.Errors;
+import io.holdfast.node.request.RequestContext;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Repeats reads that wait for a download from the tier. They keep no thread and no memory meanwhile. */
-final class TierWaits {
+/**
+ * Waits for downloads from the tier, without a thread, memory or a turn that other reads could use.
+ *
+ * <p>A read of one partition waits by itself. A reader of several partitions reserves memory first, and so its reads are refused at once. It
+ * continues with the other partitions, and comes back after the {@link #download}. Only for the time of {@link Refusal#precedence} do the
+ * others wait.
+ */
+public final class TierWaits {
     /** The caller should get the reason, and not its own timeout. */
     private static final long BEFORE_DEADLINE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** Another node does not report the end of its download. */
+    private static final long ASK_AGAIN_MS = 50;
 
     private TierWaits() {}
+
+    /**
+     * Completes when a refused read should be repeated: after its download, or when its precedence ends. The future never fails, and
+     * its thread must not be kept. Null if no download is under way.
+     */
+    public static @Nullable CompletableFuture<Void> download(Refusal refusal) {
+        if (!refusal.isDownloading()) {
+            return null;
+        }
+        CompletableFuture<Void> here = Refusal.awaited(refusal);
+        if (here == null) {
+            return new CompletableFuture<Void>().completeOnTimeout(null, ASK_AGAIN_MS, TimeUnit.MILLISECONDS);
+        }
+        Duration precedence = refusal.precedence();
+        return precedence.isZero() ? here : here.completeOnTimeout(null, precedence.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Repeats the read of a request until its deadline, unless the caller holds memory meanwhile. */
+    static <T> CompletableFuture<T> repeat(
+            RequestContext context, Executor executor, Supplier<CompletableFuture<T>> read) {
+        return context.allowance().isHeld()
+                ? FutureFailures.caught(read::get)
+                : repeat(context.deadlineNanos(), executor, read);
+    }
 
     /** @param read may also throw its refusal. It is repeated on the executor */
     static <T> CompletableFuture<T> repeat(long deadlineNanos, Executor executor, Supplier<CompletableFuture<T>> read) {
         return FutureFailures.caught(read::get).exceptionallyCompose(failure -> {
-            CompletableFuture<Void> download = Refusal.awaited(failure);
+            Throwable cause = FutureFailures.of(failure);
             long left = deadlineNanos - BEFORE_DEADLINE_NANOS - System.nanoTime();
-            return download == null || left <= 0
-                    ? CompletableFuture.failedFuture(FutureFailures.of(failure))
+            CompletableFuture<Void> download =
+                    left > 0 && (cause instanceof Refusal || cause instanceof StatusRuntimeException)
+                            ? download(Errors.refusal(cause))
+                            : null;
+            return download == null
+                    ? CompletableFuture.failedFuture(cause)
                     : download.completeOnTimeout(null, left, TimeUnit.NANOSECONDS)
                             .thenComposeAsync(ok -> repeat(deadlineNanos, executor, read), executor);
         });

@@ -139,6 +139,9 @@ public final class Errors {
     /** The refusal of a call that writes nothing: its outcome is known. */
     public static Refusal ofRead(Throwable failure) {
         Refusal refusal = refusal(failure);
+        if (refusal.outcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED) {
+            return refusal;
+        }
         return new Refusal(
                 refusal.reason(),
                 WriteOutcome.WRITE_OUTCOME_NOT_APPLIED,

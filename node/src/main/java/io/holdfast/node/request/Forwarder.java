@@ -434,6 +434,9 @@ public final class Forwarder {
             }
             Refusal refusal = Errors.refusal(cause);
             learn(refusal);
+            if (refusal.isOfTier() && context.allowance().isHeld()) {
+                return false;
+            }
             return refusal.outcome() == WriteOutcome.WRITE_OUTCOME_NOT_APPLIED
                     && (refusal.cure() == Cure.WAITING || (isOfOtherNode && isBehind(refusal.reason())));
         }

@@ -33,6 +33,11 @@ public interface MemoryGrant extends ReadAllowance {
     default void keep(long bytes, int records) {}
 
     @Override
+    default boolean isHeld() {
+        return !equals(UNLIMITED);
+    }
+
+    @Override
     default <T> CompletableFuture<T> read(
             long bytesMax,
             long waitNanos,

@@ -21,6 +21,11 @@ public interface ReadAllowance extends AutoCloseable {
             CompletableFuture<?> cancelled,
             Function<MemoryGrant, CompletableFuture<T>> read);
 
+    /** Whether the caller holds memory while its call lasts. Other reads may need that memory, so the call does not wait for the tier. */
+    default boolean isHeld() {
+        return false;
+    }
+
     /** The allowance for one response of a stream. Close it when that response is sent or dropped. */
     default ReadAllowance forNextResponse() {
         return this;

@@ -23,6 +23,9 @@ public final class OffsetSearch {
     /** Less than the 30 s for which Kafka's clients wait. They repeat a search that takes longer. */
     private static final Duration TIME_MAX = Duration.ofSeconds(25);
 
+    /** The other partitions of the request and the later requests of the connection wait too. A repeated search finds the download. */
+    private static final Duration DOWNLOAD_WAIT = Duration.ofSeconds(2);
+
     private final RequestContext context;
     private final TopicView topic;
     private final PartitionReplica replica;
@@ -98,9 +101,13 @@ public final class OffsetSearch {
                 if (download == null) {
                     result.completeExceptionally(e);
                 } else {
-                    download.completeOnTimeout(
-                                    null, limited.callerDeadlineNanos() - System.nanoTime(), TimeUnit.NANOSECONDS)
-                            .thenRun(() -> proceed(search, limited, result));
+                    download.orTimeout(DOWNLOAD_WAIT.toNanos(), TimeUnit.NANOSECONDS).whenComplete((ok, late) -> {
+                        if (late == null) {
+                            proceed(search, limited, result);
+                        } else {
+                            result.completeExceptionally(e);
+                        }
+                    });
                 }
             }
         });

@@ -6,7 +6,6 @@ import io.holdfast.node.gateway.TopicView;
 import io.holdfast.node.log.Isolation;
 import io.holdfast.node.request.RequestContext;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** A partition that this node serves, for one Kafka request of a caller who may read it. Any thread. */
 public final class ServedPartition {
@@ -44,11 +43,6 @@ public final class ServedPartition {
         return replica.log().isOffloaded(offset);
     }
 
-    /** Starts to download the records at this offset from the tier. Null if a read would not wait for that. The future never fails. */
-    public @Nullable CompletableFuture<Void> download(long offset) {
-        return replica.log().download(offset);
-    }
-
     /** The offset after the last record, including those of open transactions. */
     public long highWatermark() {
         return replica.highWatermark();
@@ -84,7 +78,8 @@ public final class ServedPartition {
     }
 
     /**
-     * Reads stored batches without waiting. If the consumer is far behind, it reads committed records ahead. Every refusal is one of the future.
+     * Reads stored batches without waiting, also not for the tier: see {@link io.holdfast.node.log.TierWaits}.
+     * If the consumer is far behind, it reads committed records ahead. Every refusal is one of the future.
      *
      * @param uncommitted whether the reader takes records of open transactions
      * @param memory gets the batches. The caller must not use it until the read has ended

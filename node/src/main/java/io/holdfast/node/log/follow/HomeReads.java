@@ -56,6 +56,9 @@ public final class HomeReads {
     private final ConcurrencyLimit local;
     private final ConcurrencyLimit remote;
     private final ConcurrencyLimit lookups;
+    /** These can wait for the tier. */
+    private final ConcurrencyLimit lookupsByTime;
+
     private final SilentPartitions silent;
 
     public HomeReads(NodeContext node, ApiCalls calls) {
@@ -64,13 +67,14 @@ public final class HomeReads {
         this.local = new ConcurrencyLimit(LOCAL_READS_MAX, node.executor());
         this.remote = new ConcurrencyLimit(REMOTE_READS_MAX, node.executor());
         this.lookups = new ConcurrencyLimit(LOOKUPS_MAX, node.executor());
+        this.lookupsByTime = new ConcurrencyLimit(LOOKUPS_MAX, node.executor());
         this.silent = new SilentPartitions(partition ->
                 readOne(partition, Start.newBuilder().setLatest(true).build()));
     }
 
-    /** A read for a {@link LogFollower}. The request has no consistency and does not wait. */
+    /** A read for a {@link LogFollower}. The request has no consistency. It waits neither for records nor for the tier. */
     public CompletableFuture<ReadResponse> follow(ReadRequest request) {
-        return follow(request, MemoryGrant.UNLIMITED);
+        return follow(request, MemoryGrant.upTo(Long.MAX_VALUE));
     }
 
     /** The same within memory that the caller has reserved, so that no read waits for memory while it has a turn. */
@@ -166,7 +170,7 @@ public final class HomeReads {
      */
     public CompletableFuture<List<PartitionOffset>> lookup(
             List<TopicPartition> partitions, Start at, Predicate<TopicPartition> isWanted) {
-        return lookups.run(() -> lookUpNow(partitions.stream().filter(isWanted).toList(), at))
+        return (at.hasTime() ? lookupsByTime : lookups).run(() -> lookUpNow(partitions.stream().filter(isWanted).toList(), at))
                 .thenCompose(results -> checkDamage(results, at)
                         .thenApply(ok -> results.stream()
                                 .filter(result -> !result.hasError())

@@ -1,5 +1,6 @@
 package io.holdfast.node.log.follow;
 
+import io.holdfast.node.log.TierWaits;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Refusal.Cure;
@@ -54,8 +55,10 @@ public final class LogFollower {
     /** The last result of {@link Source#readable} for each partition. */
     private final Map<Partition, CompletableFuture<Void>> waits = new HashMap<>(2);
 
-    /** Their pages were dropped. They are first in {@link #due}, and no other read begins, because a faster one would win again. */
+    /** Their pages or downloads were dropped. They read next, and no other read begins, because a faster one would win again. */
     private final Set<Partition> owedTurn = new HashSet<>();
+
+    private final ColdTurns<Partition> coldTurns;
 
     private Duration headStart = Duration.ZERO;
 
@@ -175,6 +178,7 @@ public final class LogFollower {
             Executor inOrder,
             Timer timer) {
         this.readsMax = readsMax;
+        this.coldTurns = new ColdTurns<>(readsMax, due::add);
         this.memory = memory;
         this.isReady = isReady;
         this.onFailure = onFailure;
@@ -211,6 +215,7 @@ public final class LogFollower {
         due.removeIf(partition -> partition.source == source);
         owedTurn.removeIf(partition -> partition.source == source);
         behindParent.removeIf(partition -> partition.source == source);
+        coldTurns.removeIf(partition -> partition.source == source);
         headStartOver.complete(null); // no step of a removed partition runs
         cancelUnusedWaits();
     }
@@ -239,11 +244,11 @@ public final class LogFollower {
         behindParent.removeIf(partition -> mayRead(partition.source, partition.number) && due.add(partition));
         while (!due.isEmpty() && isTurnOf(due.element())) {
             Partition partition = due.remove();
-            if (mayRead(partition.source, partition.number)) {
-                read(partition);
-            } else {
-                owedTurn.remove(partition);
+            if (!mayRead(partition.source, partition.number)) {
+                endTurn(partition);
                 behindParent.add(partition);
+            } else if (owedTurn.contains(partition) || coldTurns.admit(partition)) {
+                read(partition);
             }
         }
     }
@@ -255,6 +260,11 @@ public final class LogFollower {
     private void keepTurn(Partition partition) {
         owedTurn.add(partition);
         due.addFirst(partition);
+    }
+
+    private void endTurn(Partition partition) {
+        owedTurn.remove(partition);
+        coldTurns.endTurn(partition);
     }
 
     /** A partition that has taken keys from another one waits for the older records of these keys, in all its ancestors. */
@@ -296,7 +306,7 @@ public final class LogFollower {
     }
 
     private void received(Partition partition, long offset, Page page) {
-        owedTurn.remove(partition);
+        endTurn(partition);
         if (page.send == null) {
             partition.source.next().put(partition.number, page.nextOffset);
         } else if (isReady.getAsBoolean()) {
@@ -307,6 +317,7 @@ public final class LogFollower {
         }
         long next = partition.next();
         if (next >= page.highWatermark) {
+            coldTurns.markLocal(partition);
             after(partition, () -> readable(partition, next), false, (ok, failure) -> due.add(partition));
         } else if (page.nextOffset == offset) {
             readLater(partition, null);
@@ -325,6 +336,11 @@ public final class LogFollower {
     }
 
     private void failed(Partition partition, Refusal refusal) {
+        CompletableFuture<Void> download = TierWaits.download(refusal);
+        if (download != null) {
+            readAfter(partition, download, !refusal.precedence().isZero());
+            return;
+        }
         switch (refusal.reason()) {
             case ERROR_REASON_TOPIC_NOT_FOUND,
                     ERROR_REASON_TOPIC_DELETED,
@@ -342,6 +358,17 @@ public final class LogFollower {
         }
     }
 
+    private void readAfter(Partition partition, CompletableFuture<Void> download, boolean hasPrecedence) {
+        coldTurns.markCold(partition);
+        if (hasPrecedence) {
+            owedTurn.add(partition);
+            after(partition, () -> download, false, (ok, failure) -> due.addFirst(partition));
+        } else {
+            owedTurn.remove(partition);
+            after(partition, () -> download, false, (ok, failure) -> due.add(partition));
+        }
+    }
+
     private void skipDeleted(Partition partition, Refusal refusal) {
         reads++;
         after(partition, () -> partition.source.earliest(partition.number), true, (first, failure) -> {
@@ -351,7 +378,7 @@ public final class LogFollower {
             } else if (first <= next) {
                 end(refusal); // the position is beyond the end of the log
             } else if (isReady.getAsBoolean()) {
-                owedTurn.remove(partition);
+                endTurn(partition);
                 partition.source.next().put(partition.number, first);
                 partition.source.sendDeleted(partition.number, next, first);
                 due.add(partition);
@@ -362,7 +389,7 @@ public final class LogFollower {
     }
 
     private void readLater(Partition partition, @Nullable Duration delay) {
-        owedTurn.remove(partition);
+        endTurn(partition);
         long millis = Math.max(RETRY_MS_MIN, delay == null ? 0 : delay.toMillis());
         after(partition, () -> delay(millis), false, (ok, failure) -> due.add(partition));
     }

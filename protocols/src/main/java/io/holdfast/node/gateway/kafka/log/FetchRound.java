@@ -1,5 +1,11 @@
 package io.holdfast.node.gateway.kafka.log;
 
+import java.util.Objects;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import io.holdfast.consensus.Refusal;
+import io.holdfast.node.request.Errors;
+import io.holdfast.node.log.TierWaits;
 import io.holdfast.node.gateway.kafka.wire.FetchedRecords;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
 import io.holdfast.protocols.kafka.ResponseMemory;
@@ -33,20 +39,15 @@ final class FetchRound {
     private final LogEnd end;
     private final FetchedRecords response;
     private final List<Part> parts = new ArrayList<>();
+    /** The parts that are left out, because their records are not back from the tier. */
+    private final Map<Part, Refusal> cold = new IdentityHashMap<>();
+
     private int offloadedParts;
     private int bytesLeft;
     private boolean hasSomething;
 
-    /**
-     * A partition that the client may read here.
-     *
-     * @param download null unless this round must leave the partition out, because its records are not back from the tier
-     */
-    private record Part(
-            ServedPartition partition,
-            FetchPartition asked,
-            PartitionData answer,
-            @Nullable CompletableFuture<Void> download) {}
+    /** A partition that the client may read here. */
+    private record Part(ServedPartition partition, FetchPartition asked, PartitionData answer) {}
 
     FetchRound(FetchRequestData request, LogEnd end, ResponseMemory memory) {
         this.request = request;
@@ -113,19 +114,11 @@ final class FetchRound {
                 addOffsets(partition, answer.setPreferredReadReplica(partition.preferredNode(asked.fetchOffset())));
                 hasSomething = true;
             } else {
-                parts.add(new Part(partition, asked, answer, download(partition, asked.fetchOffset())));
+                parts.add(new Part(partition, asked, answer));
             }
         } catch (RuntimeException e) {
             refuse(answer, KafkaErrors.ofRead(e));
         }
-    }
-
-    /** All downloads begin at once, and the response has the partitions that are ready. */
-    private @Nullable CompletableFuture<Void> download(ServedPartition partition, long offset) {
-        if (!partition.isOffloaded(offset)) {
-            return null;
-        }
-        return ++offloadedParts > OFFLOADED_PARTS_MAX ? new CompletableFuture<>() : partition.download(offset);
     }
 
     private void refuse(PartitionData answer, short error) {
@@ -139,7 +132,7 @@ final class FetchRound {
                 i < parts.size() && bytesLeft > 0 && response.memory().hasGrant();
                 i++) {
             Part part = parts.get(i);
-            if (part.download == null && part.asked.fetchOffset() != part.partition.end(uncommitted)) {
+            if (part.asked.fetchOffset() != part.partition.end(uncommitted) && admit(part)) {
                 CompletableFuture<Void> read = read(part);
                 if (!read.isDone()) {
                     int next = i + 1;
@@ -150,6 +143,17 @@ final class FetchRound {
         return CompletableFuture.completedFuture(null);
     }
 
+    private boolean admit(Part part) {
+        if (!part.partition.isOffloaded(part.asked.fetchOffset())) {
+            return true;
+        }
+        if (offloadedParts == OFFLOADED_PARTS_MAX) {
+            return false;
+        }
+        offloadedParts++;
+        return true;
+    }
+
     /** Never fails. */
     private CompletableFuture<Void> read(Part part) {
         long room = Math.min(bytesLeft, response.memory().bytesLeft());
@@ -158,9 +162,20 @@ final class FetchRound {
                 .read(part.asked.fetchOffset(), bytesMax, uncommitted, response.memory())
                 .thenAccept(found -> answer(part, found))
                 .exceptionally(failure -> {
-                    refuse(part.answer, KafkaErrors.ofRead(failure));
+                    failed(part, Errors.refusal(failure));
                     return null;
                 });
+    }
+
+    private void failed(Part part, Refusal refusal) {
+        if (!refusal.isOfTier()) {
+            refuse(part.answer, KafkaErrors.ofRead(refusal));
+            return;
+        }
+        cold.put(part, refusal);
+        if (!refusal.isDownloading()) {
+            offloadedParts--;
+        }
     }
 
     private void answer(Part part, StoredBatches found) {
@@ -183,6 +198,16 @@ final class FetchRound {
         return hasSomething;
     }
 
+    /** Completes after the downloads that have {@link Refusal#precedence} over the other partitions. Null if there is none. */
+    @Nullable
+    CompletableFuture<Void> downloadsWithPrecedence() {
+        CompletableFuture<?>[] downloads = cold.values().stream()
+                .filter(refusal -> !refusal.precedence().isZero())
+                .map(TierWaits::download)
+                .toArray(CompletableFuture[]::new);
+        return downloads.length == 0 ? null : CompletableFuture.allOf(downloads);
+    }
+
     /**
      * Runs a task for each partition that gets a record for this fetch. The task must not block.
      *
@@ -191,17 +216,26 @@ final class FetchRound {
     Runnable whenReadable(Runnable wake) {
         List<Runnable> waits = new ArrayList<>(parts.size());
         for (Part part : parts) {
-            if (part.download == null) {
+            if (!cold.containsKey(part) && !(offloadedParts == OFFLOADED_PARTS_MAX && part.partition.isOffloaded(part.asked.fetchOffset()))) {
                 waits.add(part.partition.whenReadable(part.asked.fetchOffset(), uncommitted, wake));
-            } else {
-                part.download.thenRun(wake);
             }
         }
+        cold.values().stream()
+                .map(TierWaits::download)
+                .filter(Objects::nonNull)
+                .forEach(download -> download.thenRun(wake));
         return () -> waits.forEach(Runnable::run);
     }
 
     /** Adds the ends of the logs. The list of aborted transactions stays empty, because their records are removed. */
     FetchedRecords response() {
+        if (!hasSomething) { // clients pause after an error, and that would delay the records of other partitions
+            cold.forEach((part, refusal) -> {
+                if (!refusal.isDownloading()) {
+                    refuse(part.answer, KafkaErrors.ofRead(refusal));
+                }
+            });
+        }
         for (Part part : parts) {
             if (part.answer.errorCode() == KafkaErrors.NONE) {
                 try {

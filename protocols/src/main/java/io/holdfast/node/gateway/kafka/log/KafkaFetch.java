@@ -1,5 +1,6 @@
 package io.holdfast.node.gateway.kafka.log;
 
+import java.util.function.Supplier;
 import io.holdfast.node.gateway.kafka.wire.ClientSoftware;
 import io.holdfast.node.gateway.kafka.wire.FetchedRecords;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
@@ -27,6 +28,9 @@ public final class KafkaFetch {
     /** A client that asks for no wait would otherwise ask again at once, and never be among the waiters. */
     private static final int MEMORY_WAIT_MS_MIN = 100;
 
+    /** For the index of an object, and for its records. */
+    private static final int PRECEDENCE_WAITS_MAX = 2;
+
     private final KafkaContext gateway;
     private final KafkaTopicIds ids;
 
@@ -51,14 +55,26 @@ public final class KafkaFetch {
         long until = System.nanoTime()
                 + TimeUnit.MILLISECONDS.toNanos(
                         Math.max(MEMORY_WAIT_MS_MIN, Math.min(request.maxWaitMs(), WAIT_MS_MAX)));
-        return read(context, request, version, end, until).thenCompose(first -> {
+        Supplier<CompletableFuture<FetchRound>> round = () -> read(context, request, version, end, until);
+        return afterPrecedence(round, PRECEDENCE_WAITS_MAX).thenCompose(first -> {
             if (first.hasSomething() || !mayWait) {
                 return CompletableFuture.completedFuture(first.response());
             }
             first.discard();
             return untilReadable(first, request.maxWaitMs())
-                    .thenCompose(ok -> read(context, request, version, end, until))
+                    .thenCompose(ok -> round.get())
                     .thenApply(FetchRound::response);
+        });
+    }
+
+    private CompletableFuture<FetchRound> afterPrecedence(Supplier<CompletableFuture<FetchRound>> read, int waitsLeft) {
+        return read.get().thenCompose(round -> {
+            CompletableFuture<Void> downloads = waitsLeft == 0 ? null : round.downloadsWithPrecedence();
+            if (downloads == null) {
+                return CompletableFuture.completedFuture(round);
+            }
+            round.discard();
+            return downloads.thenComposeAsync(ok -> afterPrecedence(read, waitsLeft - 1), gateway.executor());
         });
     }
 
