@@ -1,5 +1,6 @@
 package io.holdfast.chaos;
 
+import io.holdfast.client.DeadLetters;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -352,6 +353,38 @@ class TierReadsIT extends TierCluster {
             assertThat(refusal).hasMessageContaining("are in the tier");
             assertThat(refusal.reason()).isEqualTo(ErrorReason.INVALID_REQUEST);
         }
+    }
+
+    @Test
+    void shouldNotTakeADeadLettersRecordInTheTierForADeletedOne() throws InterruptedException {
+        create("letters", 1);
+        client.queueGroups()
+                .create(
+                        "letters",
+                        "workers",
+                        QueueGroupConfig.builder().start(Position.latest()).build());
+        write(client, "letters", 0, 0, 150);
+        QueueLeases worker = client.queueLeases("letters", "workers", "one");
+        DeadLetters letters = client.deadLetters("letters", "workers");
+        await("the offload", PATIENCE, () -> {
+            for (QueueLeases.Leased one : worker.poll(100, Duration.ZERO, PATIENCE)) {
+                worker.settle(
+                        one, one.record().offset() == 5 ? Settlement.Outcome.REJECT : Settlement.Outcome.ACCEPT, null, "");
+            }
+            return tierOf("letters").localStartOffset() > 10;
+        });
+        TopicPartition partition = TopicPartition.of("letters", 0);
+
+        assertThat(letters.redrive(letters.list()).get(0).error()).hasMessageContaining("it is in the tier");
+        assertThat(run(1, "dlq redrive letters workers")).contains("it is in the tier");
+        assertThat(numbers("letters")).isEqualTo(range(0, 150));
+        assertThat(client.queueGroups().explain(partition, 5, "workers").toString())
+                .contains("SETTLED", "are in the tier");
+
+        client.topics().trim(partition, 10);
+        assertThat(client.queueGroups().explain(partition, 5, "workers").toString())
+                .contains("GONE", "starts at offset 10");
+        assertThat(letters.redrive(letters.list()).get(0).error()).isNull();
     }
 
     @Test

@@ -133,7 +133,7 @@ public final class DeadLetterSource {
                 break;
             }
             RecordCache.Found found =
-                    record.getOffset() < partition.startOffset() ? null : records.at(record.getOffset());
+                    record.getOffset() < partition.localStart() ? null : records.at(record.getOffset());
             bytes += found == null ? 0 : RecordCache.size(found.record());
             letters.add(new DeadLetter(
                     record,

@@ -30,7 +30,8 @@ final class Explanation {
             @Nullable Long before,
             long undelivered,
             long clockMs,
-            long startOfLog,
+            long firstOffset,
+            long localStart,
             long endOfLog,
             int waiters) {
         ExplainRecordResponse.Builder answer = ExplainRecordResponse.newBuilder();
@@ -39,9 +40,16 @@ final class Explanation {
                     .addExplanation("The log ends at offset " + endOfLog + ": this record has not been written yet.")
                     .build();
         }
-        if (offset < startOfLog) {
+        if (offset < firstOffset) {
             return answer.setPhase(RecordPhase.RECORD_PHASE_GONE)
-                    .addExplanation("The log starts at offset " + startOfLog + ": the record has been trimmed.")
+                    .addExplanation("The log starts at offset " + firstOffset + ": the record has been trimmed.")
+                    .build();
+        }
+        if (offset < localStart) {
+            return answer.setPhase(RecordPhase.RECORD_PHASE_SETTLED)
+                    .addExplanation("The record is settled, or the group started after it.")
+                    .addExplanation("The records before offset " + localStart
+                            + " are in the tier. Readers and consumer groups can read them, but queue groups cannot.")
                     .build();
         }
         if (state == null) {

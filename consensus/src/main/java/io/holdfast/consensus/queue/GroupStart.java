@@ -28,9 +28,9 @@ public record GroupStart(Start position, long createdMs, List<Long> ends) {
                 partition.offsetAt(position.getTime().getSeconds() * 1000
                         + position.getTime().getNanos() / 1_000_000);
             case LATEST -> latest(partition, number);
-            default -> partition.startOffset();
+            default -> partition.localStart();
         };
-        return Math.max(partition.startOffset(), Math.min(partition.highWatermark(), offset));
+        return Math.max(partition.localStart(), Math.min(partition.highWatermark(), offset));
     }
 
     /** Whether the position can be after the end of the log. The first offset then depends on when the group starts. */

@@ -145,7 +145,7 @@ public final class NonExpiringLeases {
 
     /** About how many records wait for a member. It reads none, so it also counts those that have expired or do not match. */
     public long ready(long groupId) {
-        long startOfLog = partition.startOffset();
+        long startOfLog = partition.localStart();
         long endOfLog = partition.stableOffset();
         return partition.ask(table -> {
             QueueState state = table.stateOrUnstarted(groupId, startOfLog);

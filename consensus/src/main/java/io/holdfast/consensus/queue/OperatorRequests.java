@@ -134,14 +134,26 @@ public final class OperatorRequests {
     public CompletableFuture<RedriveState> redrive(long groupId, QueueRedrive deadLetter, boolean canCopy) {
         RedriveState can = canRedrive(groupId, deadLetter, canCopy);
         return can != RedriveState.REDRIVE_STATE_REDRIVEN
-                ? CompletableFuture.completedFuture(can)
+                ? CompletableFuture.completedFuture(unlessInTier(can, deadLetter))
                 : coordinator
                         .change(table -> QueueCoordinator.operation(groupId)
                                 .setRedrive(deadLetter)
                                 .build())
                         .whenComplete((ok, failure) -> coordinator.sweeps().restart(groupId))
                         .thenApply(result ->
-                                result.getUnknownGroup() ? RedriveState.REDRIVE_STATE_UNKNOWN : result.getRedrive());
+                                result.getUnknownGroup()
+                                ? RedriveState.REDRIVE_STATE_UNKNOWN
+                                : unlessInTier(result.getRedrive(), deadLetter));
+    }
+
+    /** The table knows only local records. A copy of one that is in the tier would be a duplicate for the readers of the log. */
+    private RedriveState unlessInTier(RedriveState state, QueueRedrive deadLetter) {
+        long offset = deadLetter.getOffset();
+        return state == RedriveState.REDRIVE_STATE_GONE
+                        && offset < partition.localStart()
+                        && offset >= partition.firstOffset()
+                ? RedriveState.REDRIVE_STATE_IN_TIER
+                : state;
     }
 
     /** The results that {@link #redrive} would have for these dead letters, one after the other. Reads the log. */
@@ -149,7 +161,7 @@ public final class OperatorRequests {
         Set<Long> reopened = new HashSet<>();
         List<RedriveState> states = new ArrayList<>();
         for (QueueRedrive deadLetter : deadLetters) {
-            RedriveState can = canRedrive(groupId, deadLetter, canCopy);
+            RedriveState can = unlessInTier(canRedrive(groupId, deadLetter, canCopy), deadLetter);
             // A record that died again after a seek has two dead letters, and only the first makes it ready.
             boolean isSecond = can == RedriveState.REDRIVE_STATE_REDRIVEN && !reopened.add(deadLetter.getOffset());
             states.add(isSecond ? RedriveState.REDRIVE_STATE_UNKNOWN : can);
@@ -162,7 +174,7 @@ public final class OperatorRequests {
             QueueState state = table.state(groupId);
             return state == null
                     ? RedriveState.REDRIVE_STATE_UNKNOWN
-                    : state.canRedrive(deadLetter.getOffset(), deadLetter.getNumber(), partition.startOffset());
+                    : state.canRedrive(deadLetter.getOffset(), deadLetter.getNumber(), partition.localStart());
         });
         if (can != RedriveState.REDRIVE_STATE_REDRIVEN) {
             return can;

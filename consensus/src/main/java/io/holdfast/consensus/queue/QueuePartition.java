@@ -61,8 +61,11 @@ public interface QueuePartition extends Leadership {
     /** Index of the last Raft entry that this replica has applied. */
     long appliedIndex();
 
-    /** The start of the local log. Queue groups do not read from the tier. */
-    long startOffset();
+    /** The first offset that is not deleted. */
+    long firstOffset();
+
+    /** The first offset that queue groups can read. The records from {@link #firstOffset} to here exist, but only in the tier. */
+    long localStart();
 
     long highWatermark();
 

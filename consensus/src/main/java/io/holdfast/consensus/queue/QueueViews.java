@@ -226,7 +226,7 @@ public final class QueueViews {
             return started;
         }
         QueuePolicy policy = dispatcher.policy(groupId);
-        return policy == null ? partition.startOffset() : policy.start().in(partition);
+        return policy == null ? partition.localStart() : policy.start().in(partition);
     }
 
     /**
@@ -252,9 +252,9 @@ public final class QueueViews {
         if (held != null) {
             return held;
         }
-        boolean isInLog = offset >= partition.startOffset() && offset < partition.stableOffset();
+        boolean isInLog = offset >= partition.localStart() && offset < partition.stableOffset();
         RecordCache.Found found = isInLog ? records.at(offset) : null;
-        if (isInLog && found == null && offset >= partition.startOffset()) {
+        if (isInLog && found == null && offset >= partition.localStart()) {
             return ExplainRecordResponse.newBuilder()
                     .setPhase(RecordPhase.RECORD_PHASE_GONE)
                     .addExplanation(
@@ -288,7 +288,8 @@ public final class QueueViews {
                 before,
                 length(matches.narrow(table.stateOrUnstarted(groupId, offset).untouched(0, offset))),
                 now,
-                partition.startOffset(),
+                partition.firstOffset(),
+                partition.localStart(),
                 partition.highWatermark(),
                 waiters.count()));
         return policy == null || found == null

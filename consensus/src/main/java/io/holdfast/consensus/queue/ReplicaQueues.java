@@ -259,7 +259,7 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
                         filter.subjects().stream().map(SubjectFilter::parse).toList());
         HeaderFilter headers = HeaderFilter.parse(filter.headers());
         return (from, until, max) -> {
-            long start = Math.min(until, Math.max(from, startOffset()));
+            long start = Math.min(until, Math.max(from, localStart()));
             ReplicaSubjects.Matches found =
                     subjects.find(selection, record -> headers.matches(record.headers()), start, until, max);
             return new MatchingOffsets(from, found.completeUntil(), Longs.toArray(found.offsets()));
@@ -272,7 +272,12 @@ public final class ReplicaQueues extends ReplicaLeadership implements ReplicaCom
     }
 
     @Override
-    public long startOffset() {
+    public long firstOffset() {
+        return replica().log().firstOffset();
+    }
+
+    @Override
+    public long localStart() {
         return replica().log().localStart();
     }
 

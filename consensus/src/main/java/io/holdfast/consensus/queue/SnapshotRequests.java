@@ -74,7 +74,7 @@ public final class SnapshotRequests {
         if (saved == null) {
             throw noSuchSnapshot();
         }
-        long start = partition.startOffset();
+        long start = partition.localStart();
         long end = partition.highWatermark();
         SettledOffsets left = saved.within(start, end);
         SnapshotPartition.Builder view = SnapshotPartition.newBuilder()

@@ -95,7 +95,7 @@ public final class RelayTable implements ReplicatedTable {
 
     @Override
     public @Nullable MessageLite apply(ByteString command, AppliedEntry entry) throws IOException {
-        apply(RelayedCommand.parseFrom(command), entry.logStart(), entry.logEnd());
+        apply(RelayedCommand.parseFrom(command), entry.localStart(), entry.logEnd());
         return null;
     }
 

@@ -314,7 +314,12 @@ final class FakePartition implements QueuePartition {
     }
 
     @Override
-    public long startOffset() {
+    public long firstOffset() {
+        return 0;
+    }
+
+    @Override
+    public long localStart() {
         return 0;
     }
 
@@ -338,7 +343,7 @@ final class FakePartition implements QueuePartition {
     @Override
     public long recordsEnd(long untilOffset) {
         long end = untilOffset;
-        while (end > startOffset() && keys.get((int) end - 1) == null) {
+        while (end > localStart() && keys.get((int) end - 1) == null) {
             end--;
         }
         return end;

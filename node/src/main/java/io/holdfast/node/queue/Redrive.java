@@ -86,6 +86,9 @@ final class Redrive implements Redriver {
                 Refusal.of(
                         ErrorReason.ERROR_REASON_RECORD_NOT_FOUND,
                         "publish the record again: neither the record nor a copy of it exists");
+            case REDRIVE_STATE_IN_TIER ->
+                Refusal.invalid("publish the record again if readers of the topic may see it twice: it is in the tier,"
+                        + " where queue groups cannot read it");
             default ->
                 Refusal.of(
                         ErrorReason.ERROR_REASON_DEAD_LETTER_NOT_FOUND,

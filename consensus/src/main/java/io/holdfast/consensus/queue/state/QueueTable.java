@@ -76,7 +76,7 @@ public final class QueueTable implements ReplicatedTable {
     }
 
     private QueueResult apply(QueueOperation operation, AppliedEntry entry) {
-        long startOfLog = entry.logStart();
+        long startOfLog = entry.localStart();
         long endOfLog = entry.logEnd();
         long stable = entry.stableOffset();
         long groupId = operation.getGroupId();
@@ -155,11 +155,11 @@ public final class QueueTable implements ReplicatedTable {
     private void seek(QueueState state, QueueSeek seek, AppliedEntry entry, QueueResult.Builder result) {
         SettledOffsets snapshot = snapshots.get(seek.getSnapshotId());
         if (snapshot != null) {
-            state.seek(snapshot.within(entry.logStart(), entry.logEnd()), entry.stableOffset());
+            state.seek(snapshot.within(entry.localStart(), entry.logEnd()), entry.stableOffset());
         } else if (seek.getSnapshotId() != 0) {
             result.setUnknownSnapshot(true);
         } else {
-            state.seek(Math.max(entry.logStart(), Math.min(entry.logEnd(), seek.getOffset())));
+            state.seek(Math.max(entry.localStart(), Math.min(entry.logEnd(), seek.getOffset())));
         }
         state.passOver(skipped);
         if (seek.getReplacesDead()) {
