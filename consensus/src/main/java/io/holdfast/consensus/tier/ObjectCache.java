@@ -51,7 +51,6 @@ public final class ObjectCache implements AutoCloseable {
     private static final long PRECEDENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
     private static final long TICK_MS = 100;
 
-    private final Store store;
     private final MemoryShare memory;
     private final ScheduledExecutorService timer;
     private final LongSupplier clock;
@@ -66,6 +65,7 @@ public final class ObjectCache implements AutoCloseable {
             CacheBuilder.newBuilder().maximumSize(INDEXES_MAX).<ObjectRange, Long>build().asMap();
 
     private final Queue<Entry> awaitingMemory = new ArrayDeque<>();
+    private volatile Source source;
     private int unfinished;
     private int indexes;
     private int piecesWithMemory;
@@ -74,6 +74,11 @@ public final class ObjectCache implements AutoCloseable {
     /** Finds the store of the cluster. It may block. */
     public interface Store {
         ObjectStore get() throws IOException;
+    }
+
+    /** Like {@link ObjectRange#download}. It may block. */
+    public interface Source {
+        ByteBuffer download(ObjectRange range) throws IOException;
     }
 
     /** A read needs both at the same time. So indexes, which are small, neither wait for memory nor make room for pieces. */
@@ -121,10 +126,15 @@ public final class ObjectCache implements AutoCloseable {
 
     ObjectCache(Store store, MemoryShare memory, ScheduledExecutorService timer, LongSupplier clock) {
         this.clock = clock;
-        this.store = store;
+        this.source = range -> range.download(store.get());
         this.memory = memory;
         this.timer = timer;
         memory.onShortage(this::giveBack);
+    }
+
+    /** Replaces the way to the store, when the node can reach the other nodes. */
+    public void downloadFrom(Source other) {
+        source = other;
     }
 
     /**
@@ -272,7 +282,7 @@ public final class ObjectCache implements AutoCloseable {
         ByteBuffer bytes = null;
         Refusal failure = null;
         try {
-            bytes = entry.range.download(store.get());
+            bytes = source.download(entry.range);
             downloadedBytes.add(entry.range.bytes());
         } catch (DamagedObjectException e) {
             failure = Refusal.of(ErrorReason.ERROR_REASON_DATA_DAMAGED, String.valueOf(e.getMessage()));

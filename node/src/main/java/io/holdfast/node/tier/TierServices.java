@@ -23,6 +23,7 @@ public final class TierServices implements AutoCloseable {
     private final TierOwnership ownership;
     private final TierSweeper sweeper;
     private final TierOperations operations;
+    private final DetourCalls detours;
 
     /** @param folder for objects on their way */
     public TierServices(
@@ -39,6 +40,9 @@ public final class TierServices implements AutoCloseable {
         ownership = new TierOwnership(node, stores, home, self, folder);
         sweeper = new TierSweeper(node, stores, ownership, offloader::isUploading);
         operations = new TierOperations(node, ownership, folder);
+        ObjectCache.Source store = range -> range.download(stores.current());
+        detours = new DetourCalls(node, store);
+        downloads.downloadFrom(new Detours(store, detours, System::nanoTime));
         MetricRegistry registry = node.metrics().registry();
         registry.register("holdfast.tier.uploaded.bytes", (Gauge<Long>) offloader::uploadedBytes);
         registry.register("holdfast.tier.downloaded.bytes", (Gauge<Long>) downloads::downloadedBytes);
@@ -74,6 +78,7 @@ public final class TierServices implements AutoCloseable {
 
     @Override
     public void close() {
+        detours.close();
         operations.close();
         sweeper.close();
         ownership.close();
