@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import java.util.function.BooleanSupplier;
 import io.holdfast.cli.schema.DecodeOption;
 import io.holdfast.cli.schema.RecordDecoder;
 import io.holdfast.client.ConsumerGroupConfig;
@@ -43,7 +44,7 @@ import picocli.CommandLine.Spec;
             "Prints the records of a topic. The records of each partition are in order.",
             "",
             "Ends at the current end of the topic. With --follow it waits for new records instead.",
-            "With a group, it ends when no more records come. Without --any-replica, it fails if a leader does not answer."
+            "With a group, it ends when the group has no more records for it. Without --any-replica, it fails if a leader does not answer."
         })
 final class ConsumeCommand implements Callable<Integer> {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
@@ -242,7 +243,7 @@ final class ConsumeCommand implements Callable<Integer> {
                 GroupConsumer consumer = client.newGroupConsumer(settings, stoppingAtDeletedRecords(of))) {
             RecordDecoder decoder = decoder(client);
             long printed = 0;
-            IdleWait idle = idleWait(client.topics());
+            IdleWait idle = idleWait(client.topics(), () -> MemberBacklogs.ofConsumerGroup(client, of, consumer));
             while (printed < count && !interrupt.isWanted()) {
                 List<ReceivedRecord> polled = consumer.poll(POLL_TIMEOUT);
                 if (polled.isEmpty() && !follow && idle.isOver()) {
@@ -296,7 +297,7 @@ final class ConsumeCommand implements Callable<Integer> {
                 QueueConsumer consumer = client.newQueueConsumer(settings)) {
             RecordDecoder decoder = decoder(client);
             long printed = 0;
-            IdleWait idle = idleWait(client.topics());
+            IdleWait idle = idleWait(client.topics(), () -> MemberBacklogs.ofQueueGroup(client.queueGroups().describe(topic, of), settings));
             while (printed < count && !interrupt.isWanted()) {
                 List<QueueDelivery> batch = poll(consumer, Math.min(settings.prefetch(), count - printed));
                 if (!batch.isEmpty()) {
@@ -311,13 +312,14 @@ final class ConsumeCommand implements Callable<Integer> {
         return accepted.report() ? 0 : Main.EXIT_FAILED;
     }
 
-    private IdleWait idleWait(TopicAdmin topics) {
+    private IdleWait idleWait(TopicAdmin topics, BooleanSupplier hasBacklog) {
         if (follow || anyReplica.isSet()) {
-            return new IdleWait(List::of, () -> {}, System::nanoTime);
+            return new IdleWait(List::of, () -> {}, () -> false, System::nanoTime);
         }
         return new IdleWait(
                 () -> chosen(topics).map(PartitionDescription::leaderNode).toList(),
                 () -> ends(topics),
+ hasBacklog,
                 System::nanoTime);
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.cli;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -10,8 +11,9 @@ class IdleWaitTest {
     private long seconds;
     private long answerSeconds;
     private int leader = 1;
+    private long backlogUntilSeconds;
     private final IdleWait wait = new IdleWait(
-            () -> List.of(leader), () -> seconds += answerSeconds, () -> TimeUnit.SECONDS.toNanos(seconds));
+            () -> List.of(leader), () -> seconds += answerSeconds, () -> seconds < backlogUntilSeconds, () -> TimeUnit.SECONDS.toNanos(seconds));
 
     @Test
     void shouldWaitLongerForTheFirstRecordThanForTheNext() {
@@ -46,6 +48,18 @@ class IdleWaitTest {
         answerSeconds = 3;
 
         assertThat(end()).isEqualTo(10 + 3 + 20 + 3);
+    }
+
+    @Test
+    void shouldWaitForABacklogAndFailIfNoneOfItArrives() {
+        wait.noteRecords();
+        backlogUntilSeconds = 30;
+        assertThat(end()).isEqualTo(30);
+
+        wait.noteRecords();
+        backlogUntilSeconds = Long.MAX_VALUE;
+        assertThatThrownBy(this::end).hasMessageContaining("the group has more records");
+        assertThat(seconds).isEqualTo(30 + 60);
     }
 
     private long end() {
