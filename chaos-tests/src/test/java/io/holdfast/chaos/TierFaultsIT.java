@@ -1,5 +1,14 @@
 package io.holdfast.chaos;
 
+import io.holdfast.record.Compression;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import java.util.Map;
+import io.holdfast.client.SubscriptionSettings;
+import io.holdfast.client.Subscription;
+import io.holdfast.client.ProducerSettings;
+import io.holdfast.client.Producer;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -141,6 +150,50 @@ class TierFaultsIT extends TierCluster {
                 PATIENCE,
                 () -> tierOf("outage").garbageObjects() == 0
                         && objects(id).size() == tierOf("outage").objects());
+    }
+
+    /** More cold partitions than a subscriber or a node reads at once. */
+    @Test
+    void shouldDeliverLocalRecordsBesideThoseOfAFailingStore() throws IOException {
+        int cold = 20;
+        create("mixed", cold + 1);
+        try (Producer producer = client.newProducer(ProducerSettings.builder()
+                .compression(Compression.NONE)
+                .deliveryTimeout(PATIENCE)
+                .build())) {
+            for (int from = 0; from < 80 * cold; from += 10 * cold) {
+                IntStream.range(from, from + 10 * cold)
+                        .mapToObj(number -> producer.send(record("mixed", number % cold, number)))
+                        .toList()
+                        .forEach(CompletableFuture::join);
+            }
+        }
+        IntStream.range(0, cold).forEach(partition -> awaitOffloaded("mixed", partition, 1));
+        Path away = Files.move(store, folder.resolve("unmounted"));
+        try (KafkaConsumer<String, String> kafka = consumer(Map.of("auto.offset.reset", "earliest"));
+                Subscription subscriber = client.subjects()
+                        .subscribe(SubscriptionSettings.builder("mixed")
+                                .from(Position.earliest())
+                                .build())) {
+            try {
+                kafka.assign(IntStream.rangeClosed(0, cold)
+                        .mapToObj(p -> new org.apache.kafka.common.TopicPartition("mixed", p))
+                        .toList());
+                long began = System.nanoTime();
+                for (int number = 0; number < 20; number++) { // each needs a round through the cold partitions
+                    write(client, "mixed", cold, number, number + 1);
+                    assertThat(poll(kafka, 1)).hasSize(1);
+                    assertThat(subscriber.poll(PATIENCE)).isNotNull();
+                    assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(PATIENCE);
+                }
+            } finally {
+                Files.move(away, store);
+            }
+
+            assertThat(poll(kafka, 80 * cold)).hasSize(80 * cold);
+            IntStream.range(0, 80 * cold)
+                    .forEach(number -> assertThat(subscriber.poll(PATIENCE)).isNotNull());
+        }
     }
 
     @Test

@@ -376,7 +376,7 @@ class TierReadsIT extends TierCluster {
         TopicPartition partition = TopicPartition.of("letters", 0);
 
         assertThat(letters.redrive(letters.list()).get(0).error()).hasMessageContaining("it is in the tier");
-        assertThat(run(1, "dlq redrive letters workers")).contains("it is in the tier");
+        assertThat(run(1, "dlq redrive letters workers")).contains("0 redriven,", "1 failed");
         assertThat(numbers("letters")).isEqualTo(range(0, 150));
         assertThat(client.queueGroups().explain(partition, 5, "workers").toString())
                 .contains("SETTLED", "are in the tier");

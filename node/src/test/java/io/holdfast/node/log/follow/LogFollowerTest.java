@@ -36,6 +36,7 @@ class LogFollowerTest implements LogFollower.ResponseSource {
     private boolean isReady = true;
     private int reads;
     private int silentPartition = -1;
+    private final Map<Integer, Refusal> inTier = new HashMap<>();
     private final Deque<Refusal> refusals = new ArrayDeque<>();
     private final List<Refusal> failures = new ArrayList<>();
 
@@ -122,6 +123,48 @@ class LogFollowerTest implements LogFollower.ResponseSource {
     }
 
     @Test
+    void shouldServeLocalRecordsWhileDownloadsStallAndThenDownloadFewAtOnce() {
+        CompletableFuture<Void> indexes = new CompletableFuture<>();
+        CompletableFuture<Void> pieces = new CompletableFuture<>();
+        IntStream.range(0, 20).forEach(partition -> {
+            add(partition, 1);
+            inTier.put(partition, Refusal.downloading(indexes, Duration.ZERO));
+        });
+        add(20, 2);
+
+        run();
+        assertThat(sent).containsExactly(20, 20);
+
+        inTier.replaceAll((partition, before) -> Refusal.downloading(pieces, Duration.ZERO));
+        reads = 0;
+        indexes.complete(null);
+        run();
+        assertThat(reads).isEqualTo(READS_MAX);
+
+        inTier.clear();
+        pieces.complete(null);
+        run();
+        assertThat(sent).hasSize(22);
+    }
+
+    @Test
+    void shouldKeepTheTurnForADownloadWithPrecedence() {
+        CompletableFuture<Void> download = new CompletableFuture<>();
+        add(0, 1);
+        inTier.put(0, Refusal.downloading(download, Duration.ofHours(1)));
+        run();
+        add(1, 1);
+        run();
+        assertThat(sent).isEmpty();
+
+        inTier.clear();
+        download.complete(null);
+        run();
+
+        assertThat(sent).containsExactly(0, 1);
+    }
+
+    @Test
     void shouldPassASilentPartitionAfterItsHeadStart() {
         follower.giveReadsHeadStart(Duration.ofSeconds(1));
         silentPartition = 0;
@@ -193,6 +236,9 @@ class LogFollowerTest implements LogFollower.ResponseSource {
         reads++;
         if (partition == silentPartition) {
             return new CompletableFuture<>();
+        }
+        if (inTier.containsKey(partition)) {
+            return CompletableFuture.failedFuture(inTier.get(partition));
         }
         if (!refusals.isEmpty()) {
             return CompletableFuture.failedFuture(refusals.remove());
