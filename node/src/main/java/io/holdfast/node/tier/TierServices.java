@@ -24,6 +24,7 @@ public final class TierServices implements AutoCloseable {
     private final TierSweeper sweeper;
     private final StoreWatch watch;
     private final TierOperations operations;
+    private final DetourCalls detours;
 
     /** @param folder for objects on their way */
     public TierServices(
@@ -41,6 +42,9 @@ public final class TierServices implements AutoCloseable {
         sweeper = new TierSweeper(node, stores, ownership, offloader::isUploading);
         watch = new StoreWatch(node, stores, folder);
         operations = new TierOperations(node, ownership, watch, folder);
+        ObjectCache.Source store = range -> range.download(stores.current());
+        detours = new DetourCalls(node, store);
+        downloads.downloadFrom(new Detours(store, detours, System::nanoTime));
         MetricRegistry registry = node.metrics().registry();
         registry.register("holdfast.tier.uploaded.bytes", (Gauge<Long>) offloader::uploadedBytes);
         registry.register("holdfast.tier.downloaded.bytes", (Gauge<Long>) downloads::downloadedBytes);
@@ -76,6 +80,7 @@ public final class TierServices implements AutoCloseable {
 
     @Override
     public void close() {
+        detours.close();
         operations.close();
         watch.close();
         sweeper.close();
