@@ -1,5 +1,12 @@
 package io.holdfast.consensus.offload;
 
+import java.io.ByteArrayInputStream;
+import java.io.SequenceInputStream;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Set;
+import io.holdfast.storage.log.LogSlice;
+import io.holdfast.storage.tier.DamagedObjectException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.build.Seeds;
@@ -24,10 +31,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Uploads and sweeps run on a real replica. Between any two of their steps other things happen, also the whole work of a later leader. The
- * store and the commands fail, take effect late, or lose their answers.
+ * store and the commands fail, take effect late, or lose their answers. Downloads stall, end early or have wrong bytes. The disk needs the
+ * space of moved records, and a slow reader follows.
  */
 class TierSimulationTest {
-    private static final int STEPS = 120;
+    private static final int STEPS = 150;
     private static final int LEADERS_AT_ONCE_MAX = 3;
 
     private final List<Runnable> lateInStore = new ArrayList<>();
@@ -36,9 +44,13 @@ class TierSimulationTest {
     /** When each unfinished upload began. A sweep waits longer than an upload takes. */
     private final Deque<Long> uploadsSinceMs = new ArrayDeque<>();
 
+    /** The objects of which the store has sent other bytes. */
+    private final Set<String> wrongAnswers = new HashSet<>();
+
     private TieredPartition tier;
     private SplittableRandom random;
     private long first;
+    private long slowReaderAt;
     private int depth;
     private int moved;
 
@@ -70,14 +82,20 @@ class TierSimulationTest {
     private void act() {
         depth++;
         try {
-            switch (random.nextInt(16)) {
+            switch (random.nextInt(20)) {
                 case 0, 1, 2, 3, 4 -> tier.append(1 + random.nextInt(4), random.nextInt(6) == 0 ? 200_000 : 100);
                 case 5, 6, 7, 8, 9 -> upload();
                 case 10 -> trim();
                 case 11, 12 -> sweep();
                 case 13, 14 -> deliverSomethingLate();
+                case 15, 16 -> readSlowly();
+                case 17, 18 -> freeSpace();
                 default -> restart();
             }
+        } catch (DamagedObjectException e) {
+            assertThat(wrongAnswers.remove(e.getMessage().replaceFirst(".*memory:(\\S+).*", "$1")))
+                    .as("only a wrong answer is a mismatch: " + e)
+                    .isTrue();
         } catch (IOException | UncheckedIOException e) {
             assertThat(e).as("only injected faults").hasMessageContaining("injected");
         } catch (InterruptedException e) {
@@ -112,6 +130,21 @@ class TierSimulationTest {
         long end = random.nextInt(4) == 0 ? tier.replica.highWatermark() : tier.log.localStart();
         first = random.nextLong(first, end + 1);
         assertThat(tier.replica.commands().trim(first).join()).isEqualTo(first);
+    }
+
+    private void readSlowly() {
+        long from = Math.max(first, slowReaderAt);
+        if (from < tier.replica.highWatermark()) {
+            LogSlice slice = TieredPartition.downloaded(() -> tier.log.read(from, Long.MAX_VALUE, 1));
+            assertThat(slice.batches().getFirst().baseOffset()).isLessThanOrEqualTo(from);
+            assertThat(slice.nextOffset()).isGreaterThan(from);
+            slowReaderAt = slice.nextOffset();
+        }
+    }
+
+    private void freeSpace() throws IOException {
+        tier.replica.compaction().dropTrimmed(1);
+        tier.replica.compaction().rewrite(Long.MAX_VALUE, () -> false);
     }
 
     private void sweep() throws IOException {
@@ -149,9 +182,26 @@ class TierSimulationTest {
             @Override
             public InputStream read(String name, long position, long bytes) throws IOException {
                 faulty(() -> {}, () -> {});
-                return super.read(name, position, bytes);
+                return faultyBody(name, super.read(name, position, bytes).readAllBytes());
             }
         };
+    }
+
+    private InputStream faultyBody(String name, byte[] body) {
+        int at = random.nextInt(body.length);
+        if (random.nextInt(12) == 0) {
+            wrongAnswers.add(name);
+            body[at] ^= 1;
+        }
+        InputStream stall = new InputStream() {
+            @Override
+            public int read() throws IOException {
+                faulty(() -> {}, () -> {});
+                return -1;
+            }
+        };
+        return new SequenceInputStream(Collections.enumeration(List.of(
+                new ByteArrayInputStream(body, 0, at), stall, new ByteArrayInputStream(body, at, body.length))));
     }
 
     private void commit(TierCommand command) {
