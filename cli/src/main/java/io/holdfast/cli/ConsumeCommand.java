@@ -297,7 +297,7 @@ final class ConsumeCommand implements Callable<Integer> {
                 QueueConsumer consumer = client.newQueueConsumer(settings)) {
             RecordDecoder decoder = decoder(client);
             long printed = 0;
-            IdleWait idle = idleWait(client.topics(), () -> MemberBacklogs.ofQueueGroup(client.queueGroups().describe(topic, of), settings));
+            IdleWait idle = idleWait(client.topics(), () -> MemberBacklogs.ofQueueGroup(client, topic, of, settings));
             while (printed < count && !interrupt.isWanted()) {
                 List<QueueDelivery> batch = poll(consumer, Math.min(settings.prefetch(), count - printed));
                 if (!batch.isEmpty()) {

@@ -10,7 +10,7 @@ import io.holdfast.client.QueueSettings;
 import io.holdfast.client.TopicPartition;
 import java.util.Set;
 
-/** Asks the cluster whether it still owes records to a member of a group. Records that wait for others or for a retry do not count. */
+/** Asks the cluster whether it still owes records to a member of a group. Those that wait for others, a retry or a promotion do not count. */
 final class MemberBacklogs {
     private MemberBacklogs() {}
 
@@ -24,7 +24,15 @@ final class MemberBacklogs {
                                 < client.topics().offset(one.partition(), Position.latest()));
     }
 
-    static boolean ofQueueGroup(QueueGroupDescription group, QueueSettings member) {
+    static boolean ofQueueGroup(HoldfastClient client, String topic, String name, QueueSettings member) {
+        return owes(client.queueGroups().describe(topic, name), member)
+                && client.mirrors().known().stream()
+                        .noneMatch(mirror -> mirror.topic().name().equals(topic)
+                                && mirror.isReadOnly()
+                                && mirror.queueGroups().contains(name));
+    }
+
+    private static boolean owes(QueueGroupDescription group, QueueSettings member) {
         return group.partitions().stream()
                 .filter(one -> member.partitions().isEmpty() || member.partitions().contains(one.partition()))
                 .anyMatch(one -> one.error() != null
