@@ -1,6 +1,5 @@
 package io.holdfast.chaos;
 
-import io.holdfast.client.DeadLetters;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +11,7 @@ import io.holdfast.chaos.workload.RocketMqSocket;
 import io.holdfast.client.Compaction;
 import io.holdfast.client.ConsumerGroupConfig;
 import io.holdfast.client.ConsumerGroupDescription;
+import io.holdfast.client.DeadLetters;
 import io.holdfast.client.ErrorReason;
 import io.holdfast.client.HoldfastException;
 import io.holdfast.client.Position;
@@ -369,7 +369,10 @@ class TierReadsIT extends TierCluster {
         await("the offload", PATIENCE, () -> {
             for (QueueLeases.Leased one : worker.poll(100, Duration.ZERO, PATIENCE)) {
                 worker.settle(
-                        one, one.record().offset() == 5 ? Settlement.Outcome.REJECT : Settlement.Outcome.ACCEPT, null, "");
+                        one,
+                        one.record().offset() == 5 ? Settlement.Outcome.REJECT : Settlement.Outcome.ACCEPT,
+                        null,
+                        "");
             }
             return tierOf("letters").localStartOffset() > 10;
         });

@@ -1,6 +1,5 @@
 package io.holdfast.cli;
 
-import java.util.function.BooleanSupplier;
 import io.holdfast.cli.schema.DecodeOption;
 import io.holdfast.cli.schema.RecordDecoder;
 import io.holdfast.client.ConsumerGroupConfig;
@@ -27,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -319,7 +319,7 @@ final class ConsumeCommand implements Callable<Integer> {
         return new IdleWait(
                 () -> chosen(topics).map(PartitionDescription::leaderNode).toList(),
                 () -> ends(topics),
- hasBacklog,
+                hasBacklog,
                 System::nanoTime);
     }
 

@@ -1,11 +1,11 @@
 package io.holdfast.cli;
 
-import io.holdfast.client.WriteOutcome;
-import io.holdfast.client.HoldfastException;
 import io.holdfast.client.ErrorReason;
-import java.util.function.BooleanSupplier;
+import io.holdfast.client.HoldfastException;
+import io.holdfast.client.WriteOutcome;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 

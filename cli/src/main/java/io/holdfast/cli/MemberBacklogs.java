@@ -34,10 +34,13 @@ final class MemberBacklogs {
 
     private static boolean owes(QueueGroupDescription group, QueueSettings member) {
         return group.partitions().stream()
-                .filter(one -> member.partitions().isEmpty() || member.partitions().contains(one.partition()))
+                .filter(one ->
+                        member.partitions().isEmpty() || member.partitions().contains(one.partition()))
                 .anyMatch(one -> one.error() != null
-                        || one.members().stream().anyMatch(holder -> holder.name().equals(member.member()))
-                        || (member.selector().isEmpty() && canLease(group.group().config(), one)));
+                        || one.members().stream()
+                                .anyMatch(holder -> holder.name().equals(member.member()))
+                        || (member.selector().isEmpty()
+                                && canLease(group.group().config(), one)));
     }
 
     private static boolean canLease(QueueGroupConfig config, QueueGroupDescription.Partition partition) {

@@ -1,7 +1,7 @@
 package io.holdfast.cli;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +13,10 @@ class IdleWaitTest {
     private int leader = 1;
     private long backlogUntilSeconds;
     private final IdleWait wait = new IdleWait(
-            () -> List.of(leader), () -> seconds += answerSeconds, () -> seconds < backlogUntilSeconds, () -> TimeUnit.SECONDS.toNanos(seconds));
+            () -> List.of(leader),
+            () -> seconds += answerSeconds,
+            () -> seconds < backlogUntilSeconds,
+            () -> TimeUnit.SECONDS.toNanos(seconds));
 
     @Test
     void shouldWaitLongerForTheFirstRecordThanForTheNext() {

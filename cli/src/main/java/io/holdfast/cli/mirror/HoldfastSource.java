@@ -1,6 +1,5 @@
 package io.holdfast.cli.mirror;
 
-import java.util.Collections;
 import com.google.common.base.Suppliers;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.holdfast.cli.copy.ClusterLevel;
@@ -19,6 +18,7 @@ import io.holdfast.record.RecordBatch;
 import io.holdfast.record.WallClock;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -140,8 +140,7 @@ public final class OperatorRequests {
                                 .setRedrive(deadLetter)
                                 .build())
                         .whenComplete((ok, failure) -> coordinator.sweeps().restart(groupId))
-                        .thenApply(result ->
-                                result.getUnknownGroup()
+                        .thenApply(result -> result.getUnknownGroup()
                                 ? RedriveState.REDRIVE_STATE_UNKNOWN
                                 : unlessInTier(result.getRedrive(), deadLetter));
     }

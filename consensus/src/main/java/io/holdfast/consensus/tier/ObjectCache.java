@@ -1,7 +1,6 @@
 package io.holdfast.consensus.tier;
 
 import com.google.common.cache.CacheBuilder;
-import java.util.function.LongSupplier;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.consensus.memory.MemoryShare;
@@ -23,6 +22,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -61,8 +61,10 @@ public final class ObjectCache implements AutoCloseable {
     private final Map<ObjectRange, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
     /** The ranges that were dropped before the reader that wanted them came back, with the nanoseconds that their download took. */
-    private final Map<ObjectRange, Long> missed =
-            CacheBuilder.newBuilder().maximumSize(INDEXES_MAX).<ObjectRange, Long>build().asMap();
+    private final Map<ObjectRange, Long> missed = CacheBuilder.newBuilder()
+            .maximumSize(INDEXES_MAX)
+            .<ObjectRange, Long>build()
+            .asMap();
 
     private final Queue<Entry> awaitingMemory = new ArrayDeque<>();
     private volatile Source source;

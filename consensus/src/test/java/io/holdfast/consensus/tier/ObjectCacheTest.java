@@ -84,7 +84,9 @@ class ObjectCacheTest {
 
         assertThat(refusal(WANTED).precedence()).isPositive();
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(10));
-        assertThat(refusal(WANTED).precedence()).as("the download still waits for memory").isZero();
+        assertThat(refusal(WANTED).precedence())
+                .as("the download still waits for memory")
+                .isZero();
     }
 
     @Test

@@ -70,7 +70,10 @@ final class Detours implements ObjectCache.Source {
         for (int node : nodes.others().stream().limit(NODES_MAX).toList()) {
             ByteBuffer bytes = nodes.download(node, range);
             if (bytes != null) {
-                LOG.warn("reading the tier through node {}, because the store fails here: {}", node, failure.getMessage());
+                LOG.warn(
+                        "reading the tier through node {}, because the store fails here: {}",
+                        node,
+                        failure.getMessage());
                 detour = new Detour(node, clock.getAsLong());
                 return bytes;
             }

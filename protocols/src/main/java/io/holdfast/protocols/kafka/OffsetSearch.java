@@ -101,13 +101,14 @@ public final class OffsetSearch {
                 if (download == null) {
                     result.completeExceptionally(e);
                 } else {
-                    download.orTimeout(DOWNLOAD_WAIT.toNanos(), TimeUnit.NANOSECONDS).whenComplete((ok, late) -> {
-                        if (late == null) {
-                            proceed(search, limited, result);
-                        } else {
-                            result.completeExceptionally(e);
-                        }
-                    });
+                    download.orTimeout(DOWNLOAD_WAIT.toNanos(), TimeUnit.NANOSECONDS)
+                            .whenComplete((ok, late) -> {
+                                if (late == null) {
+                                    proceed(search, limited, result);
+                                } else {
+                                    result.completeExceptionally(e);
+                                }
+                            });
                 }
             }
         });

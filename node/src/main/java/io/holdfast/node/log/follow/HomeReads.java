@@ -170,7 +170,8 @@ public final class HomeReads {
      */
     public CompletableFuture<List<PartitionOffset>> lookup(
             List<TopicPartition> partitions, Start at, Predicate<TopicPartition> isWanted) {
-        return (at.hasTime() ? lookupsByTime : lookups).run(() -> lookUpNow(partitions.stream().filter(isWanted).toList(), at))
+        return (at.hasTime() ? lookupsByTime : lookups)
+                .run(() -> lookUpNow(partitions.stream().filter(isWanted).toList(), at))
                 .thenCompose(results -> checkDamage(results, at)
                         .thenApply(ok -> results.stream()
                                 .filter(result -> !result.hasError())

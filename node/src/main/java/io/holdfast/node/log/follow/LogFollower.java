@@ -1,6 +1,5 @@
 package io.holdfast.node.log.follow;
 
-import io.holdfast.node.log.TierWaits;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.Refusal.Cure;
@@ -8,6 +7,7 @@ import io.holdfast.consensus.Timer;
 import io.holdfast.internal.v1.ParentPartition;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.IntactReplicas;
+import io.holdfast.node.log.TierWaits;
 import io.holdfast.node.request.ConnectionMemory;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;

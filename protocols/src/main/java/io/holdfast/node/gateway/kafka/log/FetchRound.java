@@ -1,19 +1,19 @@
 package io.holdfast.node.gateway.kafka.log;
 
-import java.util.Objects;
-import java.util.IdentityHashMap;
-import java.util.Map;
 import io.holdfast.consensus.Refusal;
-import io.holdfast.node.request.Errors;
-import io.holdfast.node.log.TierWaits;
 import io.holdfast.node.gateway.kafka.wire.FetchedRecords;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
+import io.holdfast.node.log.TierWaits;
+import io.holdfast.node.request.Errors;
 import io.holdfast.protocols.kafka.ResponseMemory;
 import io.holdfast.protocols.kafka.ServedPartition;
 import io.holdfast.protocols.kafka.ServedTopic;
 import io.holdfast.protocols.kafka.StoredBatches;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -216,7 +216,9 @@ final class FetchRound {
     Runnable whenReadable(Runnable wake) {
         List<Runnable> waits = new ArrayList<>(parts.size());
         for (Part part : parts) {
-            if (!cold.containsKey(part) && !(offloadedParts == OFFLOADED_PARTS_MAX && part.partition.isOffloaded(part.asked.fetchOffset()))) {
+            if (!cold.containsKey(part)
+                    && !(offloadedParts == OFFLOADED_PARTS_MAX
+                            && part.partition.isOffloaded(part.asked.fetchOffset()))) {
                 waits.add(part.partition.whenReadable(part.asked.fetchOffset(), uncommitted, wake));
             }
         }

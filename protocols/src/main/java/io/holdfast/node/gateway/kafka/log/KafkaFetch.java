@@ -1,6 +1,5 @@
 package io.holdfast.node.gateway.kafka.log;
 
-import java.util.function.Supplier;
 import io.holdfast.node.gateway.kafka.wire.ClientSoftware;
 import io.holdfast.node.gateway.kafka.wire.FetchedRecords;
 import io.holdfast.node.gateway.kafka.wire.KafkaTopicIds;
@@ -11,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.jspecify.annotations.Nullable;
