@@ -1,6 +1,5 @@
 package io.holdfast.cli;
 
-import java.util.function.BooleanSupplier;
 import io.holdfast.cli.schema.DecodeOption;
 import io.holdfast.cli.schema.RecordDecoder;
 import io.holdfast.client.ConsumerGroupConfig;
@@ -27,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -297,7 +297,7 @@ final class ConsumeCommand implements Callable<Integer> {
                 QueueConsumer consumer = client.newQueueConsumer(settings)) {
             RecordDecoder decoder = decoder(client);
             long printed = 0;
-            IdleWait idle = idleWait(client.topics(), () -> MemberBacklogs.ofQueueGroup(client.queueGroups().describe(topic, of), settings));
+            IdleWait idle = idleWait(client.topics(), () -> MemberBacklogs.ofQueueGroup(client, topic, of, settings));
             while (printed < count && !interrupt.isWanted()) {
                 List<QueueDelivery> batch = poll(consumer, Math.min(settings.prefetch(), count - printed));
                 if (!batch.isEmpty()) {
@@ -319,7 +319,7 @@ final class ConsumeCommand implements Callable<Integer> {
         return new IdleWait(
                 () -> chosen(topics).map(PartitionDescription::leaderNode).toList(),
                 () -> ends(topics),
- hasBacklog,
+                hasBacklog,
                 System::nanoTime);
     }
 
