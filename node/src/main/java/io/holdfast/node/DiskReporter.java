@@ -2,6 +2,7 @@ package io.holdfast.node;
 
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.raft.GroupId;
+import io.holdfast.node.health.FileSystemFolder;
 import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.node.metadata.NodeDisk;
 import io.holdfast.node.replica.RoomRules;
@@ -15,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the report on this node's disk current, and adjusts the {@link DiskReserve}. The free space has a thread of its own, because writes
- * can be waiting for the reserve.
+ * Keeps the report on this node's disk current, and adjusts the {@link DiskReserve} of each file system. The free space has a thread of
+ * its own, because writes can be waiting for the reserve.
  */
 final class DiskReporter implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskReporter.class);
@@ -29,7 +30,7 @@ final class DiskReporter implements Closeable {
     private final long freeBytesMin;
     private final ClusterState state;
     private final RoomRules room;
-    private final DiskReserve reserve;
+    private final Map<FileSystemFolder, DiskReserve> reserves = new HashMap<>();
     private final RepeatedTask spaceRounds;
     private final RepeatedTask replicaRounds;
     private volatile Map<GroupId, Long> replicaBytes = Map.of();
@@ -40,7 +41,9 @@ final class DiskReporter implements Closeable {
         this.freeBytesMin = base.config.diskFreeBytesMin();
         this.state = state;
         this.room = room;
-        reserve = new DiskReserve(base.data, freeBytesMin);
+        for (FileSystemFolder one : space.fileSystems()) {
+            reserves.put(one, new DiskReserve(one.path(), freeBytesMin));
+        }
         report();
         NodeThreads threads = base.threads;
         spaceRounds = new RepeatedTask(this::report, SPACE_MS, Runnable::run, threads.space);
@@ -48,20 +51,21 @@ final class DiskReporter implements Closeable {
     }
 
     private void report() {
-        space.look();
-        try {
-            if (reserve.adjustTo(space.freeBytes())) {
-                space.look();
+        reserves.forEach((fileSystem, reserve) -> {
+            try {
+                reserve.adjustTo(fileSystem.freeBytes());
+            } catch (IOException e) {
+                LOG.debug("the next round adjusts the reserve: {}", e.getMessage());
             }
-        } catch (IOException e) {
-            LOG.debug("the next round adjusts the reserve: {}", e.getMessage());
-        }
+        });
+        space.look();
         NodeDisk disk =
                 new NodeDisk(space.totalBytes(), space.freeBytes(), freeBytesMin, replicaBytes, room.refusedCopies());
         if (disk.isNearlyFull() && !state.space().isNearlyFull(state.nodeId())) {
             LOG.warn(
-                    "the disk is nearly full, so this node stores no new records: {} MiB are free",
-                    disk.freeBytes() >> 20);
+                    "the disk is nearly full, so this node stores no new records: {} MiB are free in {}",
+                    disk.freeBytes() >> 20,
+                    space.folder());
         }
         state.space().reported(state.nodeId(), disk);
     }
@@ -86,6 +90,8 @@ final class DiskReporter implements Closeable {
     public void close() throws IOException {
         spaceRounds.close();
         replicaRounds.close();
-        reserve.close();
+        for (DiskReserve reserve : reserves.values()) {
+            reserve.close();
+        }
     }
 }

@@ -35,13 +35,13 @@ final class DiskReserve implements Closeable {
         this.floorBytes = RoomRules.entriesFloor(freeBytesMin);
     }
 
-    /** Frees the reserve, or takes a part of it, if the free space calls for that. Returns whether it has freed it. */
-    boolean adjustTo(long freeBytes) throws IOException {
+    /** Frees the reserve, or takes a part of it, if the free space calls for that. */
+    void adjustTo(long freeBytes) throws IOException {
         if (freeBytes < floorBytes && bytes > 0) {
             file.truncate(0);
             LOG.warn("the disk is full, so the node has freed its reserve of {} KiB", bytes >> 10);
             bytes = 0;
-            return true;
+            return;
         }
         int step = (int) Math.min(STEP_BYTES, 2 * floorBytes - bytes);
         if (step > 0 && freeBytes - step >= freeBytesMin) {
@@ -49,7 +49,6 @@ final class DiskReserve implements Closeable {
             ThreadLocalRandom.current().nextBytes(noise);
             bytes += file.write(ByteBuffer.wrap(noise), bytes);
         }
-        return false;
     }
 
     @Override
