@@ -1,18 +1,17 @@
 package io.holdfast.node.health;
 
+import static io.holdfast.node.metadata.ClusterDisks.SLOW_MS;
+
 import io.holdfast.internal.v1.DiskReport;
+import io.holdfast.node.metadata.ClusterDisks;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the disk of this node is sick: slow for some seconds, while most nodes of the cluster are much faster. So fewer than
- * half of the nodes become sick, and disks that are all slow cause no election. One thread.
+ * Decides whether the disk of this node is sick: slow for some seconds, while much faster replicas could take over. So disks that are all
+ * slow cause no election. One thread.
  */
 final class DiskVerdict {
-    static final long SLOW_MS = 500;
-    /** Another disk is much faster if its delay is shorter by this factor. */
-    static final int FACTOR = 5;
     /** A shorter hiccup costs less than elections. */
     static final long SICK_AFTER_MS = 3_000;
     /** Keeps a disk that comes and goes from causing elections all the time. */
@@ -42,18 +41,16 @@ final class DiskVerdict {
      * Call it several times per second.
      *
      * @param nowMs from 0 on, without the pauses of this process
-     * @param othersMs the delays of the other nodes that answer
-     * @param nodes of the cluster, including this one
+     * @param isOutpaced see {@link ClusterDisks#isOutpaced}
      */
-    DiskReport next(long nowMs, Delay own, List<Long> othersMs, int nodes) {
+    DiskReport next(long nowMs, Delay own, boolean isOutpaced) {
         boolean isSlow = own.ms() >= SLOW_MS;
-        long faster = othersMs.stream().filter(ms -> ms * FACTOR <= own.ms()).count();
         if (isSlow) {
             culprit = own.disk;
         } else {
             fastAtMs = nowMs;
         }
-        if (!isSlow || 2 * faster <= nodes) {
+        if (!isSlow || !isOutpaced) {
             comparableAtMs = nowMs;
         } else if (nowMs - comparableAtMs >= SICK_AFTER_MS || nowMs < sickUntilMs) {
             sickUntilMs = nowMs + WELL_AFTER_MS;

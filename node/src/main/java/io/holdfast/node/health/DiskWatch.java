@@ -12,8 +12,6 @@ import io.holdfast.node.metadata.ClusterState;
 import io.holdfast.storage.log.DiskCalls;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -73,13 +71,7 @@ public final class DiskWatch implements Closeable {
         this.state = state;
         this.groups = groups;
         this.onSickness = onSickness;
-        Set<FileStore> stores = new HashSet<>();
-        for (Path folder : Stream.concat(Stream.of(data), folders.stream().map(data::resolve))
-                .toList()) {
-            if (Files.isDirectory(folder) && stores.add(Files.getFileStore(folder))) {
-                probes.add(new DiskProbe(folder));
-            }
-        }
+        FileSystemFolder.of(data, folders).forEach(one -> probes.add(new DiskProbe(one.path())));
         clock.startAt(0, System.nanoTime());
         probes.forEach(probe -> prober.scheduleWithFixedDelay(probe::run, 0, PROBE_MS, TimeUnit.MILLISECONDS));
         prober.scheduleWithFixedDelay(groups.checkFlushes, 0, PROBE_MS, TimeUnit.MILLISECONDS);
@@ -93,11 +85,9 @@ public final class DiskWatch implements Closeable {
     private void round() {
         try {
             DiskReport before = state.disks().of(state.nodeId());
+            Delay delay = delay();
             DiskReport report = verdict.next(
-                    clock.now(System.nanoTime()),
-                    delay(),
-                    state.disks().otherDelaysMs(),
-                    state.image().nodes().size());
+                    clock.now(System.nanoTime()), delay, state.disks().isOutpaced(delay.ms()));
             log(before, report);
             state.disks().reported(state.nodeId(), report);
             boolean isTroubled = report.getIsSick() || state.disks().hasSlowDisk();

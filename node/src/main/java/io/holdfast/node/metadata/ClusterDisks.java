@@ -3,15 +3,19 @@ package io.holdfast.node.metadata;
 import static io.holdfast.v1.ReplicaState.REPLICA_STATE_BEHIND;
 import static io.holdfast.v1.ReplicaState.REPLICA_STATE_IN_SYNC;
 
+import io.holdfast.consensus.metadata.MetadataImage;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.consensus.raft.Participation;
 import io.holdfast.internal.v1.DiskReport;
 import io.holdfast.v1.ReplicaState;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * In memory only. Any thread; waits for no disk.
  */
 public final class ClusterDisks {
+    public static final long SLOW_MS = 500;
+    /** Another disk is much faster if its delay is shorter by this factor. */
+    private static final int FACTOR = 5;
     /** An election needs about so many flushes, one after the other. */
     private static final int FLUSHES_PER_ELECTION = 6;
     /** The default timeouts leave room for shorter delays. */
@@ -59,28 +66,61 @@ public final class ClusterDisks {
         return Optional.ofNullable(reports.get(state.nodeId()));
     }
 
-    /** The delays of the other nodes that have reported one. */
-    public List<Long> otherDelaysMs() {
-        return reports.entrySet().stream()
-                .filter(one -> one.getKey() != state.nodeId())
-                .map(one -> one.getValue().getDelayMs())
-                .toList();
+    /**
+     * Whether the disk of this node, with this delay, is slow, and much faster nodes are a majority of the metadata group or of one of its
+     * partitions. Nodes outside of that group do not matter.
+     */
+    public boolean isOutpaced(long delayMs) {
+        if (delayMs < SLOW_MS) {
+            return false;
+        }
+        Set<Integer> faster = reports.keySet().stream()
+                .filter(node -> node != state.nodeId() && !state.isDown(node) && isMuchFaster(node, delayMs))
+                .collect(Collectors.toSet());
+        return !faster.isEmpty()
+                && Stream.concat(Stream.of(GroupId.METADATA), ownPartitions())
+                        .anyMatch(group -> isMajority(state.health().of(group), faster::contains));
+    }
+
+    /** With the hibernated ones, whose next write would need this disk. */
+    private Stream<GroupId> ownPartitions() {
+        return state.image().topics().values().stream()
+                .flatMap(topic -> IntStream.range(0, topic.getAssignmentsCount())
+                        .filter(p -> topic.getAssignments(p)
+                                        .getReplicaNodesList()
+                                        .contains(state.nodeId())
+                                || topic.getAssignments(p).getLeavingNodesList().contains(state.nodeId()))
+                        .mapToObj(p -> MetadataImage.group(topic, p)));
+    }
+
+    private boolean isMuchFaster(int node, long thanMs) {
+        return of(node).getDelayMs() * FACTOR <= thanMs;
+    }
+
+    private static boolean isMajority(GroupHealth group, Predicate<Integer> counts) {
+        return 2 * group.voters().stream().filter(counts).count()
+                > group.voters().size();
     }
 
     public boolean isSick(int node) {
         return of(node).getIsSick();
     }
 
-    /** Whether a node must not lead a group: it is sick, and the other members are a majority that does not wait for its disk. */
+    /**
+     * Whether a node must not lead a group: it is sick, and the other members are a majority that does not wait for its disk. Members that
+     * are about as slow do not count, because an election would gain nothing.
+     */
     public boolean standsAside(int node, GroupId group) {
         if (!isSick(node)) {
             return false;
         }
+        long delayMs = of(node).getDelayMs();
         GroupHealth health = state.health().of(group);
-        long able = health.voters().stream()
-                .filter(voter -> !isSick(voter) && works(health.replicas().get(voter)))
-                .count();
-        return 2 * able > health.voters().size();
+        return isMajority(
+                health,
+                voter -> !isSick(voter)
+                        && works(health.replicas().get(voter))
+                        && (of(voter).getDelayMs() < SLOW_MS || isMuchFaster(voter, delayMs)));
     }
 
     /** Not a replica that has long found no leader: then the sick node may be the only one that can win. */

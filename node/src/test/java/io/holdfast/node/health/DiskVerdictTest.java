@@ -11,14 +11,13 @@ import org.junit.jupiter.api.Test;
 
 class DiskVerdictTest {
     private static final Path DISK = Path.of("/data");
-    private static final List<Long> FAST = List.of(2L, 3L);
 
     private final DiskVerdict verdict = new DiskVerdict();
     private long nowMs;
 
     @Test
     void shouldFindADiskThatHangs() {
-        DiskReport report = after(6_000, hangs(), FAST, 3);
+        DiskReport report = after(6_000, hangs(), true);
 
         assertThat(report.getIsSick()).isTrue();
         assertThat(report.getIsHung()).isTrue();
@@ -27,7 +26,7 @@ class DiskVerdictTest {
 
     @Test
     void shouldFindADiskThatCrawls() {
-        DiskReport report = after(5_000, takes(1_000), FAST, 3);
+        DiskReport report = after(5_000, takes(1_000), true);
 
         assertThat(report.getIsSick()).isTrue();
         assertThat(report.getIsHung()).isFalse();
@@ -37,19 +36,14 @@ class DiskVerdictTest {
     @Test
     void shouldIgnoreHiccups() {
         for (int i = 0; i < 10; i++) {
-            assertThat(after(3_000, hangs(), FAST, 3).getTrouble()).isEmpty();
-            after(500, takes(1), FAST, 3);
+            assertThat(after(3_000, hangs(), true).getTrouble()).isEmpty();
+            after(500, takes(1), true);
         }
     }
 
     @Test
-    void shouldOnlyReportTheDiskUnlessMostNodesAreFaster() {
-        List<DiskReport> reports = List.of(
-                after(60_000, takes(2_000), List.of(1_000L, 3_000L), 3),
-                after(60_000, takes(2_000), List.of(1L, 2_000L), 3),
-                after(60_000, hangs(), List.of(1L), 3),
-                after(60_000, hangs(), List.of(1L), 2),
-                after(60_000, hangs(), List.of(), 1));
+    void shouldOnlyReportTheDiskUnlessFasterReplicasCouldTakeOver() {
+        List<DiskReport> reports = List.of(after(60_000, takes(2_000), false), after(60_000, hangs(), false));
 
         assertThat(reports)
                 .noneMatch(DiskReport::getIsSick)
@@ -57,19 +51,13 @@ class DiskVerdictTest {
     }
 
     @Test
-    void shouldFindAHangAmongSlowDisks() {
-        assertThat(after(10_000, hangs(), List.of(1_000L, 1_000L), 3).getIsSick())
-                .isTrue();
-    }
-
-    @Test
     void shouldReturnOnlyAfterTheDiskHasWorkedForAWhile() {
-        after(6_000, hangs(), FAST, 3);
+        after(6_000, hangs(), true);
 
-        DiskReport soon = after(9_000, takes(1), FAST, 3);
-        after(250, takes(1_000), FAST, 3);
-        DiskReport afterRelapse = after(9_000, takes(1), FAST, 3);
-        DiskReport later = after(1_000, takes(1), FAST, 3);
+        DiskReport soon = after(9_000, takes(1), true);
+        after(250, takes(1_000), true);
+        DiskReport afterRelapse = after(9_000, takes(1), true);
+        DiskReport later = after(1_000, takes(1), true);
 
         assertThat(soon.getIsSick()).isTrue();
         assertThat(soon.getIsHung()).isFalse();
@@ -85,11 +73,11 @@ class DiskVerdictTest {
         return sinceMs -> new Delay(DISK, millis, 0);
     }
 
-    private DiskReport after(long millis, LongFunction<Delay> own, List<Long> others, int nodes) {
+    private DiskReport after(long millis, LongFunction<Delay> own, boolean isOutpaced) {
         DiskReport report = DiskReport.getDefaultInstance();
         for (long sinceMs = 250; sinceMs <= millis; sinceMs += 250) {
             nowMs += 250;
-            report = verdict.next(nowMs, own.apply(sinceMs), others, nodes);
+            report = verdict.next(nowMs, own.apply(sinceMs), isOutpaced);
         }
         return report;
     }
