@@ -1,24 +1,30 @@
 package io.holdfast.cli.local;
 
 import com.google.common.net.HostAndPort;
-import io.holdfast.pem.TlsSockets;
+import io.holdfast.http.BoundedCall;
+import io.holdfast.http.BoundedCall.Response;
+import io.holdfast.pem.TlsContexts;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.net.Proxy;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.X509TrustManager;
+import java.time.Duration;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Asks a node on this machine over HTTP whether it is ready. */
 public final class LocalHttp {
-    private static final int TIMEOUT_MS = 5_000;
-    private static final int REASON_BYTES_MAX = 4096;
+    private static final Duration CALL_TIME = Duration.ofSeconds(5);
+    private static final int REASON_BYTES_MAX = 64 << 10;
     private static final String NO_ANSWER = "it does not answer";
 
     private LocalHttp() {}
@@ -30,11 +36,9 @@ public final class LocalHttp {
      */
     static String whyNotReady(LocalPorts node, @Nullable Path authority) {
         try {
-            HttpURLConnection http = open(authority == null ? "http" : "https", node.host(), node.http());
-            if (authority != null && http instanceof HttpsURLConnection https) {
-                https.setSSLSocketFactory(TlsSockets.trusting(authority));
-            }
-            return reason(http);
+            return authority == null
+                    ? ask("http", node.host(), node.http(), TlsContexts.of())
+                    : ask("https", node.host(), node.http(), TlsContexts.trusting(authority));
         } catch (IOException | GeneralSecurityException e) {
             return NO_ANSWER;
         }
@@ -43,47 +47,55 @@ public final class LocalHttp {
     /** The same for a node whose settings are unknown. If it demands TLS, any certificate is accepted, as by the probes of Kubernetes. */
     public static String whyNotReady(String host, int port) {
         try {
-            return reason(open("http", host, port));
-        } catch (IOException e) {
-            return whyNotReadyWithTls(host, port);
-        }
-    }
-
-    private static String whyNotReadyWithTls(String host, int port) {
-        try {
-            HttpsURLConnection https = (HttpsURLConnection) open("https", host, port);
-            https.setSSLSocketFactory(TlsSockets.of(new AnyCertificate()));
-            https.setHostnameVerifier((name, session) -> true);
-            return reason(https);
+            // Java's client refuses a name with an underscore, as containers have them.
+            String address = InetAddress.getByName(host).getHostAddress();
+            SSLContext tls = TlsContexts.of(new AnyCertificate());
+            try {
+                return ask("http", address, port, tls);
+            } catch (IOException e) {
+                return ask("https", address, port, tls);
+            }
         } catch (IOException | GeneralSecurityException e) {
             return NO_ANSWER;
         }
     }
 
-    private static HttpURLConnection open(String scheme, String host, int port) throws IOException {
+    private static String ask(String scheme, String host, int port, SSLContext tls) throws IOException {
         URI page = URI.create(scheme + "://" + HostAndPort.fromParts(host, port) + "/health/ready");
-        HttpURLConnection http = (HttpURLConnection) page.toURL().openConnection(Proxy.NO_PROXY);
-        http.setConnectTimeout(TIMEOUT_MS);
-        http.setReadTimeout(TIMEOUT_MS);
-        return http;
+        HttpClient client =
+                BoundedCall.client(tls).proxy(HttpClient.Builder.NO_PROXY).build();
+        try {
+            Response response =
+                    new BoundedCall(client, HttpRequest.newBuilder(page).build(), CALL_TIME, REASON_BYTES_MAX).await();
+            if (response.status() == HttpURLConnection.HTTP_OK) {
+                return "";
+            }
+            String text = new String(response.body(), StandardCharsets.UTF_8);
+            return text.isBlank() ? "status " + response.status() : text.strip();
+        } finally {
+            client.shutdownNow();
+        }
     }
 
-    private static String reason(HttpURLConnection http) throws IOException {
-        if (http.getResponseCode() == HttpURLConnection.HTTP_OK) {
-            return "";
-        }
-        try (InputStream body = http.getErrorStream()) {
-            String text = body == null ? "" : new String(body.readNBytes(REASON_BYTES_MAX), StandardCharsets.UTF_8);
-            return text.isBlank() ? "status " + http.getResponseCode() : text.strip();
-        }
-    }
-
-    private static final class AnyCertificate implements X509TrustManager {
+    /** With a plain {@code X509TrustManager}, Java would still compare the host. */
+    private static final class AnyCertificate extends X509ExtendedTrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) {}
 
         @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
+
+        @Override
         public void checkServerTrusted(X509Certificate[] chain, String type) {}
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
 
         @Override
         public X509Certificate[] getAcceptedIssuers() {

@@ -9,20 +9,22 @@ import io.holdfast.client.SchemaFormat;
 import io.holdfast.client.SchemaReference;
 import io.holdfast.client.SchemaSettings;
 import io.holdfast.client.SchemaVersion;
+import io.holdfast.http.BoundedCall;
+import io.holdfast.http.BoundedCall.Response;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
-import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -30,8 +32,9 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.MissingNode;
 
 /** Reads a registry that has Confluent's REST API. It follows no redirect and prints no response, so its login stays secret. */
-final class ForeignRegistry {
-    private static final int TIMEOUT_MS = 30_000;
+final class ForeignRegistry implements AutoCloseable {
+    static final Duration CALL_TIME = Duration.ofSeconds(60);
+
     private static final int RESPONSE_BYTES_MAX = 32 << 20;
     private static final int ATTEMPTS = 8;
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
@@ -42,7 +45,8 @@ final class ForeignRegistry {
     private final ObjectMapper json = new ObjectMapper();
     private final String url;
     private final @Nullable String authorization;
-    private final @Nullable SSLSocketFactory tls;
+    private final HttpClient client;
+    private final Duration callTime;
 
     /**
      * @param name empty for the registry itself
@@ -52,10 +56,11 @@ final class ForeignRegistry {
             String name, SchemaSettings settings, List<SchemaVersion> versions, boolean hasMetadata, String obstacle) {}
 
     /** @param url without a slash at its end */
-    ForeignRegistry(String url, @Nullable String authorization, @Nullable SSLSocketFactory tls) {
+    ForeignRegistry(String url, @Nullable String authorization, @Nullable SSLContext tls, Duration callTime) {
         this.url = url;
         this.authorization = authorization;
-        this.tls = tls;
+        this.client = BoundedCall.client(tls).build();
+        this.callTime = callTime;
     }
 
     /** Some registries end a long list silently, and others ignore the offset. */
@@ -164,42 +169,31 @@ final class ForeignRegistry {
 
     /** A missing node for the status 404. */
     private JsonNode get(String path) throws IOException {
-        HttpURLConnection call = send(path);
-        for (int i = 1; i < ATTEMPTS && TEMPORARY.contains(call.getResponseCode()); i++) {
-            call.disconnect();
+        Response response = send(path);
+        for (int i = 1; i < ATTEMPTS && TEMPORARY.contains(response.status()); i++) {
             LockSupport.parkNanos(FIRST_PAUSE.toNanos() << i);
-            call = send(path);
+            response = send(path);
         }
-        int status = call.getResponseCode();
-        try (InputStream body = status == HttpURLConnection.HTTP_OK ? call.getInputStream() : call.getErrorStream()) {
-            return switch (status) {
-                case HttpURLConnection.HTTP_OK -> parse(path, body.readNBytes(RESPONSE_BYTES_MAX + 1));
-                case HttpURLConnection.HTTP_NOT_FOUND -> MissingNode.getInstance();
-                case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN ->
-                    throw new IOException(
-                            "check HOLDFAST_SOURCE_USER and HOLDFAST_SOURCE_PASSWORD, or HOLDFAST_SOURCE_TOKEN: " + url
-                                    + path + " answers with status " + status);
-                default -> throw new IOException("check the source: " + url + path + " answers with status " + status);
-            };
-        }
+        int status = response.status();
+        return switch (status) {
+            case HttpURLConnection.HTTP_OK -> parse(path, response.body());
+            case HttpURLConnection.HTTP_NOT_FOUND -> MissingNode.getInstance();
+            case HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN ->
+                throw new IOException(
+                        "check HOLDFAST_SOURCE_USER and HOLDFAST_SOURCE_PASSWORD, or HOLDFAST_SOURCE_TOKEN: " + url
+                                + path + " answers with status " + status);
+            default -> throw new IOException("check the source: " + url + path + " answers with status " + status);
+        };
     }
 
-    private HttpURLConnection send(String path) throws IOException {
-        HttpURLConnection call =
-                (HttpURLConnection) URI.create(url + path).toURL().openConnection();
-        if (tls != null && call instanceof HttpsURLConnection secured) {
-            secured.setSSLSocketFactory(tls);
-        }
+    private Response send(String path) throws IOException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + path))
+                .header("Accept", "application/vnd.schemaregistry.v1+json, application/json");
         if (authorization != null) {
-            call.setRequestProperty("Authorization", authorization);
+            request.header("Authorization", authorization);
         }
-        call.setRequestProperty("Accept", "application/vnd.schemaregistry.v1+json, application/json");
-        call.setInstanceFollowRedirects(false);
-        call.setConnectTimeout(TIMEOUT_MS);
-        call.setReadTimeout(TIMEOUT_MS);
         try {
-            call.getResponseCode();
-            return call;
+            return new BoundedCall(client, request.build(), callTime, RESPONSE_BYTES_MAX).await();
         } catch (IOException e) {
             throw new IOException(
                     (e instanceof SSLException ? "check --from-ca" : "check the URL") + ": cannot read " + url + ": "
@@ -209,9 +203,6 @@ final class ForeignRegistry {
     }
 
     private JsonNode parse(String path, byte[] body) throws IOException {
-        if (body.length > RESPONSE_BYTES_MAX) {
-            throw new IOException(url + path + " answers with more than " + (RESPONSE_BYTES_MAX >> 20) + " MiB");
-        }
         try {
             return json.readTree(body);
         } catch (JacksonException e) {
@@ -221,5 +212,10 @@ final class ForeignRegistry {
 
     private IOException unexpected(String path) {
         return new IOException("check the URL: " + url + path + " does not answer as a schema registry does");
+    }
+
+    @Override
+    public void close() {
+        client.shutdownNow();
     }
 }

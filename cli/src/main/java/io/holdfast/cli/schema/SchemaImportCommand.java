@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.cli.ConnectOptions;
 import io.holdfast.client.HoldfastClient;
-import io.holdfast.pem.TlsSockets;
+import io.holdfast.pem.TlsContexts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -14,7 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,9 +49,12 @@ final class SchemaImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        ForeignRegistry source = new ForeignRegistry(
-                checkedUrl(), authorization(System.getenv()), authorities == null ? null : trusting(authorities));
-        try (HoldfastClient client = connect.connect()) {
+        try (ForeignRegistry source = new ForeignRegistry(
+                        checkedUrl(),
+                        authorization(System.getenv()),
+                        authorities == null ? null : trusting(authorities),
+                        ForeignRegistry.CALL_TIME);
+                HoldfastClient client = connect.connect()) {
             return new SchemaImport(client).run(source, exceptions) ? 0 : 1;
         }
     }
@@ -62,12 +65,13 @@ final class SchemaImportCommand implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "move the login from the URL to HOLDFAST_SOURCE_USER and HOLDFAST_SOURCE_PASSWORD");
         }
-        String usage = "give one URL without a query, such as http://registry:8081";
+        String usage =
+                "give one URL without a query, and without an underscore in its host, such as http://registry:8081";
         if (!url.matches("https?://[^/?#,][^?#,]*")) {
             throw new IllegalArgumentException(usage);
         }
         try {
-            return new URI(url).toASCIIString().replaceFirst("/+$", "");
+            return new URI(url).parseServerAuthority().toASCIIString().replaceFirst("/+$", "");
         } catch (URISyntaxException e) {
             throw new IllegalArgumentException(usage, e);
         }
@@ -86,9 +90,9 @@ final class SchemaImportCommand implements Callable<Integer> {
         return user.isEmpty() ? null : "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8));
     }
 
-    private static SSLSocketFactory trusting(Path file) throws IOException {
+    private static SSLContext trusting(Path file) throws IOException {
         try {
-            return TlsSockets.trusting(file);
+            return TlsContexts.trusting(file);
         } catch (GeneralSecurityException e) {
             throw new IOException("check --from-ca: " + e.getMessage(), e);
         }

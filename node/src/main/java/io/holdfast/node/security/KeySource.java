@@ -2,34 +2,33 @@ package io.holdfast.node.security;
 
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jose.util.DefaultResourceRetriever;
 import com.nimbusds.jose.util.JSONObjectUtils;
+import io.holdfast.http.BoundedCall;
+import io.holdfast.http.BoundedCall.Response;
 import io.holdfast.node.config.TokenIssuer;
-import io.holdfast.pem.PemFile;
+import io.holdfast.pem.TlsContexts;
 import io.holdfast.text.Printable;
 import io.holdfast.text.TextFile;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URL;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.text.ParseException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the public keys of an identity provider. It calls only the server that the settings name, and follows no redirect. Blocks. */
 public final class KeySource {
-    private static final int TIMEOUT_MS = 5_000;
+    private static final Duration CALL_TIME = Duration.ofSeconds(10);
     private static final int BYTES_MAX = 1 << 20;
     private static final int FILE_MEBIBYTES_MAX = 4;
 
@@ -108,27 +107,17 @@ public final class KeySource {
     }
 
     private static String get(String address, @Nullable Path authority) throws IOException, GeneralSecurityException {
-        SSLSocketFactory tls = authority == null ? null : trusting(authority);
-        return new DefaultResourceRetriever(TIMEOUT_MS, TIMEOUT_MS, BYTES_MAX, true, tls) {
-            @Override
-            protected HttpURLConnection openHTTPConnection(URL url) throws IOException {
-                HttpURLConnection connection = super.openHTTPConnection(url);
-                connection.setInstanceFollowRedirects(false);
-                return connection;
+        HttpRequest request = HttpRequest.newBuilder(URI.create(address)).build();
+        HttpClient client = BoundedCall.client(authority == null ? null : TlsContexts.trusting(authority))
+                .build();
+        try {
+            Response response = new BoundedCall(client, request, CALL_TIME, BYTES_MAX).await();
+            if (response.status() / 100 != 2) {
+                throw new IOException("HTTP status " + response.status());
             }
-        }.retrieveResource(URI.create(address).toURL()).getContent();
-    }
-
-    private static SSLSocketFactory trusting(Path authority) throws IOException, GeneralSecurityException {
-        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null, null);
-        for (Certificate one : PemFile.read(authority).certificates()) {
-            trusted.setCertificateEntry("authority" + trusted.size(), one);
+            return new String(response.body(), StandardCharsets.UTF_8);
+        } finally {
+            client.shutdownNow();
         }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(null, trust.getTrustManagers(), null);
-        return tls.getSocketFactory();
     }
 }

@@ -3,11 +3,13 @@ package io.holdfast.node.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.util.X509CertUtils;
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
@@ -23,9 +25,12 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +41,7 @@ class KeySourceTest {
 
     private final List<String> asked = new CopyOnWriteArrayList<>();
     private final List<String> ignored = new ArrayList<>();
+    private final CompletableFuture<Void> dropped = new CompletableFuture<>();
     private HttpServer server;
     private String url;
     private volatile String configuration;
@@ -52,6 +58,9 @@ class KeySourceTest {
         server.createContext("/", exchange -> {
             String path = exchange.getRequestURI().getPath();
             asked.add(path);
+            if (path.equals("/trickles")) {
+                trickle(exchange);
+            }
             byte[] body = (path.equals(CONFIGURATION) ? configuration : keys).getBytes(UTF_8);
             exchange.getResponseHeaders().add("Location", url + "/keys");
             exchange.sendResponseHeaders(path.equals("/moved") ? 302 : 200, body.length);
@@ -59,6 +68,20 @@ class KeySourceTest {
             exchange.close();
         });
         server.start();
+    }
+
+    /** Ends only when the client closes the connection. */
+    private void trickle(HttpExchange exchange) throws IOException {
+        try {
+            exchange.sendResponseHeaders(200, 0);
+            while (true) {
+                exchange.getResponseBody().write(' ');
+                exchange.getResponseBody().flush();
+                LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+            }
+        } finally {
+            dropped.complete(null);
+        }
     }
 
     @AfterEach
@@ -83,8 +106,8 @@ class KeySourceTest {
         assertThat(asked).containsExactly(CONFIGURATION, "/keys");
     }
 
-    @Test
-    void shouldTrustTheAuthorityOfTheSettings(@TempDir Path folder) throws Exception {
+    /** Returns the file with the server's certificate. */
+    private Path serveWithTls(Path folder) throws Exception {
         File store = folder.resolve("provider.p12").toFile();
         String keytool = System.getProperty("java.home") + "/bin/keytool";
         String options = "-genkeypair -keyalg EC -dname CN=provider -ext san=ip:127.0.0.1 -storepass secret -keystore";
@@ -103,6 +126,22 @@ class KeySourceTest {
         secured.setHttpsConfigurator(new HttpsConfigurator(tls));
         server.stop(0);
         serve(secured, "https");
+        return authority;
+    }
+
+    @Test
+    void shouldGiveUpOnKeysThatTrickle(@TempDir Path folder) throws Exception {
+        Path authority = serveWithTls(folder);
+
+        assertThat(CompletableFuture.supplyAsync(() -> catchThrowable(() -> read(url, url + "/trickles", authority))))
+                .succeedsWithin(Duration.ofMinutes(1), InstanceOfAssertFactories.THROWABLE)
+                .hasMessageContaining("no complete response within 10000 ms");
+        assertThat(dropped).succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    @Test
+    void shouldTrustTheAuthorityOfTheSettings(@TempDir Path folder) throws Exception {
+        Path authority = serveWithTls(folder);
 
         assertThat(read(url, url + "/keys", authority).size()).isOne();
         assertThatThrownBy(() -> read(url, url + "/keys", null)).hasMessageContaining("SSLHandshakeException");

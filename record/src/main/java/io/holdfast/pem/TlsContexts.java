@@ -6,16 +6,15 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Makes the sockets of clients that do not trust the authorities of the system. */
-public final class TlsSockets {
+/** Makes the TLS contexts of clients that do not trust the authorities of the system. */
+public final class TlsContexts {
 
-    private TlsSockets() {}
+    private TlsContexts() {}
 
-    public static SSLSocketFactory trusting(Path authority) throws IOException, GeneralSecurityException {
+    public static SSLContext trusting(Path authority) throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
         for (X509Certificate one : PemFile.read(authority).certificates()) {
@@ -26,9 +25,9 @@ public final class TlsSockets {
         return of(trust.getTrustManagers());
     }
 
-    public static SSLSocketFactory of(TrustManager... trust) throws GeneralSecurityException {
+    public static SSLContext of(TrustManager... trust) throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, trust, null);
-        return context.getSocketFactory();
+        return context;
     }
 }
