@@ -15,8 +15,11 @@ import java.util.function.Predicate;
 public final class Sweep {
     private static final int OBJECTS_PER_COMMAND = 100;
 
-    /** The earlier rows are gone, or belong to objects that this cluster may not delete. */
+    /** The earlier rows are gone, belong to objects that this cluster may not delete, or have failed. */
     private long nextNumber;
+
+    /** The first row whose deletion has failed. Its next turn comes after the later garbage. */
+    private long failedNumber = Long.MAX_VALUE;
 
     /**
      * Deletes some objects, and then their rows.
@@ -25,6 +28,7 @@ public final class Sweep {
      * @param beforeMs only what has become garbage before this time
      * @param mayDelete tests the id of the cluster that has written an object. Its answers must not change
      * @return whether more can be due
+     * @throws IOException if a deletion fails. The next run continues after that object
      */
     public boolean run(
             PartitionReplica replica,
@@ -33,24 +37,42 @@ public final class Sweep {
             long beforeMs,
             Predicate<String> mayDelete)
             throws IOException {
-        List<TierTable.Garbage> due = replica.tier().garbage(nextNumber, OBJECTS_PER_COMMAND).stream()
-                .takeWhile(garbage -> garbage.sinceMs() < beforeMs)
-                .toList();
-        if (due.isEmpty()) {
-            return false;
+        List<TierTable.Garbage> due = due(replica, beforeMs);
+        if (due.isEmpty() && failedNumber < nextNumber) {
+            nextNumber = failedNumber;
+            failedNumber = Long.MAX_VALUE;
+            due = due(replica, beforeMs);
         }
         SweptCommand.Builder swept = SweptCommand.newBuilder();
+        long next = nextNumber;
+        IOException failure = null;
         for (TierTable.Garbage garbage : due) {
+            next = garbage.number() + 1;
             if (mayDelete.test(ObjectNames.writer(garbage.name()))) {
-                store.delete(garbage.name());
-                swept.addNumbers(garbage.number());
+                try {
+                    store.delete(garbage.name());
+                    swept.addNumbers(garbage.number());
+                } catch (IOException e) { // each further call could wait for a store that hangs
+                    failedNumber = Math.min(failedNumber, garbage.number());
+                    failure = e;
+                    break;
+                }
             }
         }
         if (swept.getNumbersCount() > 0) {
             commit.accept(TierCommand.newBuilder().setSwept(swept).build());
         }
-        nextNumber = due.get(due.size() - 1).number() + 1;
-        return true;
+        nextNumber = next;
+        if (failure != null) {
+            throw failure;
+        }
+        return !due.isEmpty();
+    }
+
+    private List<TierTable.Garbage> due(PartitionReplica replica, long beforeMs) {
+        return replica.tier().garbage(nextNumber, OBJECTS_PER_COMMAND).stream()
+                .takeWhile(garbage -> garbage.sinceMs() < beforeMs)
+                .toList();
     }
 
     /** Makes garbage of an intent from before this time. The caller must know that its own upload has ended. */

@@ -298,6 +298,38 @@ class TierReportsTest {
     }
 
     @Test
+    void shouldSweepPastAnObjectThatCannotBeDeletedAndTryItAgain() throws IOException {
+        failAnUploadAfterItsPut();
+        String locked = tier.objects.keySet().iterator().next();
+        failAnUploadAfterItsPut();
+        Sweep.endOldIntent(tier.replica, tier.replica.commands()::commit, Long.MAX_VALUE);
+        ObjectStore locking = new MemoryObjects(tier.objects) {
+            @Override
+            public void delete(String name) throws IOException {
+                if (name.equals(locked)) {
+                    throw new IOException("locked");
+                }
+                super.delete(name);
+            }
+        };
+        Sweep sweep = new Sweep();
+
+        assertThatThrownBy(() -> runOnce(sweep, locking)).hasMessage("locked");
+        assertThat(runOnce(sweep, locking)).isTrue();
+        assertThat(tier.objects).containsOnlyKeys(locked);
+        assertThatThrownBy(() -> runOnce(sweep, locking)).hasMessage("locked");
+
+        assertThat(runOnce(sweep, new MemoryObjects(tier.objects))).isTrue();
+        assertThat(runOnce(sweep, locking)).isFalse();
+        assertThat(tier.objects).isEmpty();
+        assertThat(tier.replica.tier().status().getGarbageObjects()).isZero();
+    }
+
+    private boolean runOnce(Sweep sweep, ObjectStore store) throws IOException {
+        return sweep.run(tier.replica, store, tier.replica.commands()::commit, Long.MAX_VALUE, writer -> true);
+    }
+
+    @Test
     void shouldNameADamagedObjectAndKeepTheReplica() throws IOException {
         tier.offload(ALL);
         String name = tier.listed().get(0);

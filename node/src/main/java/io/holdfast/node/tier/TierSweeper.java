@@ -156,16 +156,23 @@ final class TierSweeper implements AutoCloseable {
         }
     }
 
+    /** An object that cannot be deleted does not hold back the others. */
     private void empty(ObjectStore store, String folder) throws IOException {
         List<String> previous = List.of();
+        String cause = "";
         for (List<String> names = store.list(folder, NAMES_PER_LIST);
                 !names.isEmpty();
                 names = store.list(folder, NAMES_PER_LIST)) {
             if (names.equals(previous) || thread.isShutdown()) {
-                throw new IOException(store + folder + " still has objects");
+                throw new IOException(store + folder + " still has objects" + cause);
             }
             for (String name : names) {
-                store.delete(name);
+                try {
+                    store.delete(name);
+                } catch (IOException e) {
+                    cause = ": " + e.getMessage();
+                    store.list(folder, 1); // fails if the whole store does
+                }
             }
             previous = names;
         }
