@@ -1,5 +1,6 @@
 package io.holdfast.node.admin;
 
+import io.holdfast.v1.TopicConfig;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.memory.StateMemory;
@@ -130,6 +131,7 @@ public final class TopicOperations {
                     .build();
         }
         TopicSettings.checkMessageBytes(request.getConfig(), limits);
+        TopicSettings.checkLocalLimits(TopicConfig.getDefaultInstance(), request.getConfig());
         List<String> subjects = request.getConfig().getSubjectsList();
         if (request.getConfig().hasStream()) {
             StreamSettings.checkNew(request.getName(), request.getDeadLetters() || request.hasEntry());

@@ -92,6 +92,24 @@ public final class TopicSettings {
         }
     }
 
+    /** Checks the local limits if they or the retention change. A stored topic, and so a copy of it, may have any. */
+    static void checkLocalLimits(TopicConfig before, TopicConfig after) {
+        if (after.hasRetainFor()
+                && Durations.compare(after.getRetainLocalFor(), after.getRetainFor()) > 0
+                && !(after.getRetainFor().equals(before.getRetainFor())
+                        && after.getRetainLocalFor().equals(before.getRetainLocalFor()))) {
+            throw Refusal.invalid("lower or remove retain_local_for (local.retention.ms): it is above retain_for,"
+                    + " which deletes records before they can move to the tier");
+        }
+        if (after.getRetainBytes() > 0
+                && after.getRetainLocalBytes() > after.getRetainBytes()
+                && !(after.getRetainBytes() == before.getRetainBytes()
+                        && after.getRetainLocalBytes() == before.getRetainLocalBytes())) {
+            throw Refusal.invalid("lower or remove retain_local_bytes (local.retention.bytes): it is above retain_bytes,"
+                    + " which counts the records in the tier too");
+        }
+    }
+
     private static void checkRetention(TopicConfig config) {
         if (config.hasRetainFor() && !isWithin(config.getRetainFor(), 1, SECONDS_MAX)) {
             throw Refusal.invalid("retain records for 1 s to 1,000 years");

@@ -124,6 +124,7 @@ final class TopicUpdates {
             TopicPlan.checkReplicas(wanted.getReplicas(), image);
         }
         TopicSettings.checked(image, wanted);
+        TopicSettings.checkLocalLimits(topic.getConfig(), wanted);
         if (request.hasEntry()) {
             ProjectEntries.checked(topic.getName(), request.getEntry());
         }

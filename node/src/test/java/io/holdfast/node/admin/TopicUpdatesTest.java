@@ -1,6 +1,7 @@
 package io.holdfast.node.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.FieldMaskUtil;
@@ -40,6 +41,20 @@ class TopicUpdatesTest {
         assertThat(after.getProtectUnsettled()).isTrue();
         assertThat(after.getPartitions()).isEqualTo(2);
         assertThat(after.getReplicas()).isEqualTo(3);
+    }
+
+    @Test
+    void shouldRefuseOnlyANewLocalLimitAboveTheRetention() {
+        TopicConfig stored = TOPIC.getConfig();
+        TopicConfig longer = stored.toBuilder().setRetainLocalFor(Durations.fromHours(2)).build();
+        TopicConfig larger = stored.toBuilder().setRetainLocalBytes(1001).build();
+
+        assertThatThrownBy(() -> TopicSettings.checkLocalLimits(stored, longer)).hasMessageContaining("above retain_for");
+        assertThatThrownBy(() -> TopicSettings.checkLocalLimits(stored, larger)).hasMessageContaining("above retain_bytes");
+        TopicSettings.checkLocalLimits(longer, longer.toBuilder().setRetainLocalBytes(1000).build());
+        TopicSettings.checkLocalLimits(larger, larger.toBuilder().setRetainLocalFor(Durations.fromHours(1)).build());
+        TopicSettings.checkLocalLimits(stored, longer.toBuilder().clearRetainFor().build());
+        TopicSettings.checkLocalLimits(stored, larger.toBuilder().clearRetainBytes().build());
     }
 
     @Test
