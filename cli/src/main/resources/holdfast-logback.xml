@@ -18,6 +18,8 @@
   <logger name="io.holdfast.storage.log.Pause" level="${holdfast.log.pauses:-INFO}"/>
   <logger name="io.grpc.netty" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
+  <!-- At DEBUG, it prints each byte of each object, and the session token of each request. -->
+  <logger name="org.apache.hc" level="WARN"/>
   <!-- The clients of holdfast chaos report each attempt to reach a node that is down. -->
   <logger name="org.apache.activemq.transport.failover" level="OFF"/>
   <logger name="org.apache.qpid.jms" level="OFF"/>

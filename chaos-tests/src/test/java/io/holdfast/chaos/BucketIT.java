@@ -1,5 +1,6 @@
 package io.holdfast.chaos;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,7 +31,23 @@ class BucketIT {
 
     @Test
     void shouldComeBackOutOfABucket(@TempDir Path temporary) throws Exception {
-        try (S3Server server = S3Server.start(temporary, BUCKET);
+        use(S3Server.start(temporary, BUCKET));
+    }
+
+    @Tag("slow")
+    @Test
+    void shouldWorkWithMinio(@TempDir Path temporary) throws Exception {
+        use(S3Server.startMinio(temporary, BUCKET));
+    }
+
+    @Tag("slow")
+    @Test
+    void shouldWorkWithSeaweed(@TempDir Path temporary) throws Exception {
+        use(S3Server.startSeaweed(temporary, BUCKET));
+    }
+
+    private static void use(S3Server server) throws Exception {
+        try (server;
                 EmbeddedNode node = EmbeddedNode.start();
                 HoldfastClient client = node.connect()) {
             address = node.address();

@@ -1,5 +1,6 @@
 package io.holdfast.chaos;
 
+import java.util.ArrayList;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Splitter;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
@@ -74,11 +75,7 @@ public final class S3Server implements Closeable {
 
     /** MinIO instead, with a bucket on the disk. Skips the test if the program is missing. */
     public static S3Server startMinio(Path folder, String bucket) throws Exception {
-        assumeTrue(
-                Splitter.on(File.pathSeparator)
-                        .splitToStream(System.getenv("PATH"))
-                        .anyMatch(path -> Files.isExecutable(Path.of(path, "minio"))),
-                "put minio on the path, such as that of conda-forge's package minio-server");
+        assumeOnPath("minio", "minio-server");
         String address = "127.0.0.1:" + FreePort.find();
         ProcessBuilder minio = new ProcessBuilder(
                 "minio",
@@ -97,12 +94,55 @@ public final class S3Server implements Closeable {
                         SECRET,
                         "MINIO_BROWSER",
                         "off",
+                        "MINIO_CALLHOME_ENABLE",
+                        "off",
                         "MINIO_UPDATE",
                         "off"));
         Process process = minio.redirectErrorStream(true)
                 .redirectOutput(folder.resolve(LOG).toFile())
                 .start();
         return withBucket(process, URI.create("http://" + address), folder, bucket);
+    }
+
+    /** SeaweedFS instead, with a bucket on the disk. Skips the test if the program is missing. */
+    public static S3Server startSeaweed(Path folder, String bucket) throws Exception {
+        assumeOnPath("weed", "seaweedfs");
+        Path users = Files.writeString(folder.resolve("users.json"), """
+                {"identities": [{"name": "tester", "actions": ["Admin"], "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
+                """.formatted(USER, SECRET));
+        int port = FreePort.find();
+        List<String> command = new ArrayList<>(List.of(
+                "weed",
+                "server",
+                "-ip=127.0.0.1",
+                "-dir=" + Files.createDirectory(folder.resolve("data")),
+                "-master.telemetry=false",
+                "-master.volumeSizeLimitMB=64",
+                "-volume.max=100",
+                "-volume.minFreeSpace=0",
+                "-s3",
+                "-s3.config=" + users,
+                "-s3.port.iceberg=0",
+                "-s3.port=" + port,
+                "-s3.port.grpc=" + FreePort.find()));
+        for (String part : List.of("master", "volume", "filer")) {
+            command.add("-" + part + ".port=" + FreePort.find());
+            command.add("-" + part + ".port.grpc=" + FreePort.find());
+        }
+        Process process = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve(LOG).toFile())
+                .start();
+        return withBucket(process, URI.create("http://127.0.0.1:" + port), folder, bucket);
+    }
+
+    private static void assumeOnPath(String program, String condaPackage) {
+        assumeTrue(
+                Splitter.on(File.pathSeparator)
+                        .splitToStream(System.getenv("PATH"))
+                        .anyMatch(path -> Files.isExecutable(Path.of(path, program))),
+                "put " + program + " on the path, such as that of conda-forge's package " + condaPackage);
     }
 
     private static S3Server withBucket(Process process, URI endpoint, Path folder, String bucket) throws Exception {
@@ -130,7 +170,7 @@ public final class S3Server implements Closeable {
 
     public S3Client client() {
         return S3Client.builder()
-                .httpClientBuilder(UrlConnectionHttpClient.builder())
+                .httpClientBuilder(Apache5HttpClient.builder())
                 .endpointOverride(endpoint)
                 .forcePathStyle(true)
                 .region(Region.US_EAST_1)

@@ -1,5 +1,7 @@
 package io.holdfast.chaos;
 
+import io.holdfast.client.TopicConfig;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,7 +50,30 @@ class TierBucketIT extends TierCluster {
     @Test
     void shouldWorkWithMinio(@TempDir Path folder) throws Exception {
         try (S3Server server = S3Server.startMinio(folder, BUCKET)) {
+            eraseVersions(server);
             use(server);
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void shouldWorkWithSeaweed(@TempDir Path folder) throws Exception {
+        try (S3Server server = S3Server.startSeaweed(folder, BUCKET)) {
+            eraseVersions(server);
+            use(server);
+        }
+    }
+
+    /** The nodes try the store with objects that they delete as they do those with records. */
+    private static void eraseVersions(S3Server server) {
+        try (S3Client s3 = server.client()) {
+            s3.createBucket(create -> create.bucket("versioned"));
+            s3.putBucketVersioning(put -> put.bucket("versioned").versioningConfiguration(on -> on.status("Enabled")));
+            client.tier().set("s3://versioned", server.endpoint().toString());
+
+            ListObjectVersionsResponse left = s3.listObjectVersions(list -> list.bucket("versioned"));
+            assertThat(left.versions()).singleElement().matches(version -> version.key().endsWith(".tier"));
+            assertThat(left.deleteMarkers()).isEmpty();
         }
     }
 
@@ -59,7 +84,11 @@ class TierBucketIT extends TierCluster {
                     .hasMessageContaining("there is no bucket absent");
             assertThatThrownBy(() -> client.tier().set("s3://" + BUCKET, "localhost:9000"))
                     .hasMessageContaining("begin the endpoint with https://");
+            assertThatThrownBy(() -> client.tier().set("s3://" + BUCKET + "/" + "\u20ac".repeat(310), link.url()))
+                    .hasMessageContaining("use a shorter prefix");
             run(0, "tier set s3://" + BUCKET + "/my-cluster --s3-endpoint " + link.url());
+            assertThatThrownBy(() -> client.topics().create("t", TopicConfig.builder().retainBytes(1000).retainLocalBytes(1001L).build()))
+                    .hasMessageContaining("above retain_bytes");
             fill("orders", 300);
             assertThat(numbers("orders")).isEqualTo(range(0, 300));
 

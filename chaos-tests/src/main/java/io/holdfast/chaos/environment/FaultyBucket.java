@@ -69,7 +69,9 @@ public final class FaultyBucket implements AutoCloseable {
         /** A read of a missing key gets 403, as from S3 if the caller may not list the bucket. */
         HIDDEN_ABSENCE,
         /** A deletion succeeds, and has no effect. */
-        IGNORED_DELETION
+        IGNORED_DELETION,
+        /** A deletion says that it has left old versions, and a listing of versions gets 403. */
+        KEPT_VERSIONS
     }
 
     private final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
@@ -178,6 +180,8 @@ public final class FaultyBucket implements AutoCloseable {
         } else if (now == Fault.MAINTENANCE_PAGE || now == Fault.NO_ROUTE) {
             call.getResponseHeaders().add("Content-Type", "text/html");
             answer(call, now == Fault.NO_ROUTE ? 404 : 200, "<html><body>We will be back soon.</body></html>");
+        } else if (String.valueOf(call.getRequestURI().getQuery()).startsWith("versions")) {
+            error(call, 403, "AccessDenied");
         } else if (key.isEmpty()) {
             list(call);
         } else if (method.equals("PUT")) {
@@ -187,6 +191,7 @@ public final class FaultyBucket implements AutoCloseable {
             if (now != Fault.IGNORED_DELETION) {
                 objects.remove(key);
             }
+            call.getResponseHeaders().add("x-amz-delete-marker", Boolean.toString(now == Fault.KEPT_VERSIONS));
             answer(call, 204, "");
         } else {
             read(call, objects.get(key), now);

@@ -1,5 +1,6 @@
 package io.holdfast.cli.backup;
 
+import io.holdfast.node.tier.Bucket;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -69,7 +70,6 @@ class BucketHoldIT {
     }
 
     private static BackupStore store(S3Server server, Duration forgottenAfter) throws IOException {
-        return new BucketStore(
-                "s3://" + BUCKET + "/b", server.endpoint(), forgottenAfter, new BucketStore.Encryption(null, null));
+        return PlainStore.inBucket(new Bucket("s3://" + BUCKET + "/b", server.endpoint(), Bucket.Patience.OF_COMMAND), forgottenAfter);
     }
 }

@@ -35,7 +35,7 @@ class CompactedBackupIT {
     void shouldHaveAllKeysWhateverIsWrittenMeanwhile(@TempDir Path temporary) throws Exception {
         try (EmbeddedNode node = EmbeddedNode.start();
                 HoldfastClient client = node.connect();
-                BackupStore store = new FolderStore(temporary.resolve("backups"))) {
+                BackupStore store = PlainStore.inFolder(temporary.resolve("backups"))) {
             client.topics()
                     .create(
                             TOPIC,

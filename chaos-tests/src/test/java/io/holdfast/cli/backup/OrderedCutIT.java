@@ -26,7 +26,7 @@ class OrderedCutIT {
         try (EmbeddedNode node = EmbeddedNode.start();
                 HoldfastClient client = node.connect();
                 Producer producer = client.newTransactionalProducer("slow");
-                BackupStore store = new FolderStore(temporary);
+                BackupStore store = PlainStore.inFolder(temporary);
                 BackupStore.Hold hold = store.hold()) {
             List<String> topics = List.of("blocked", "compacted", "deleted", "trimmed");
             topics.forEach(topic -> client.topics().create(topic, 1, 1));

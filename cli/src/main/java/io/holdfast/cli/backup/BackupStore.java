@@ -56,9 +56,13 @@ interface BackupStore extends Closeable {
 
     default void put(byte[] bytes, String name) throws IOException {
         Path scratch = scratch(folder(name));
-        try (OutputStream out = write(scratch, name)) {
-            out.write(bytes);
+        try {
+            try (OutputStream out = write(scratch, name)) {
+                out.write(bytes);
+            }
+            put(scratch, name);
+        } finally {
+            Files.deleteIfExists(scratch);
         }
-        put(scratch, name);
     }
 }

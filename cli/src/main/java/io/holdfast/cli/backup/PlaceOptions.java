@@ -1,5 +1,11 @@
 package io.holdfast.cli.backup;
 
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.SdkRequest;
+import io.holdfast.node.tier.Bucket;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.tier.AwsSettings;
 import java.io.IOException;
@@ -59,12 +65,26 @@ final class PlaceOptions {
             throw new ConfigException("name a folder, or s3://BUCKET/PREFIX");
         }
         String method = sse == null && kmsKeyId != null ? "aws:kms" : sse;
-        if (method != null && !BucketStore.isBucket(place)) {
+        boolean isBucket = place.startsWith(Bucket.SCHEME);
+        if (method != null && !isBucket) {
             throw new ConfigException("use --key-file to encrypt a local folder: --s3-sse is for buckets");
         }
-        return BucketStore.isBucket(place)
-                ? new BucketStore(place, endpoint(), FORGOTTEN_AFTER, new BucketStore.Encryption(method, kmsKeyId))
-                : new FolderStore(Path.of(place));
+        return isBucket
+                ? PlainStore.inBucket(new Bucket(place, endpoint(), Bucket.Patience.OF_COMMAND, new Encryption(method, kmsKeyId)), FORGOTTEN_AFTER)
+                : PlainStore.inFolder(Path.of(place));
+    }
+
+    /** Asks for server-side encryption in each write. That includes the lock, because a bucket's policy may refuse other writes. */
+    private record Encryption(@Nullable String method, @Nullable String kmsKeyId) implements ExecutionInterceptor {
+        @Override
+        public SdkRequest modifyRequest(Context.ModifyRequest context, ExecutionAttributes attributes) {
+            return context.request() instanceof PutObjectRequest put
+                    ? put.toBuilder()
+                            .serverSideEncryption(method)
+                            .ssekmsKeyId(kmsKeyId)
+                            .build()
+                    : context.request();
+        }
     }
 
     private @Nullable URI endpoint() {

@@ -23,7 +23,7 @@ class BackupFolderTest {
     void shouldComputeTheChecksumOfAnyTextAsTheReleasesDo() throws IOException {
         CRC32C crc = new CRC32C();
         crc.update(STORED.getBytes(UTF_8));
-        BackupFolder backups = BackupFolder.openFor(new FolderStore(folder), "cluster");
+        BackupFolder backups = BackupFolder.openFor(PlainStore.inFolder(folder), "cluster");
         Path file = Files.createDirectories(folder.resolve("backups")).resolve("20260102T030405Z.json");
         Files.writeString(file, "{\"crc32c\":" + (int) crc.getValue() + ",\"backup\":" + STORED + "}");
 

@@ -1,5 +1,6 @@
 package io.holdfast.cli.backup;
 
+import io.holdfast.node.tier.Bucket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -47,8 +48,7 @@ class BackupPlacesTest {
     }
 
     private BackupStore store() throws IOException {
-        return new BucketStore(
-                "s3://b/main", bucket.endpoint(), Duration.ofHours(1), new BucketStore.Encryption(null, null));
+        return PlainStore.inBucket(new Bucket("s3://b/main", bucket.endpoint(), Bucket.Patience.OF_COMMAND), Duration.ofHours(1));
     }
 
     private void assertOneHolderAtATime() throws IOException {
@@ -90,11 +90,7 @@ class BackupPlacesTest {
     @Test
     void shouldRenewAfterLostAnswers() throws Exception {
         bucket.losesAnswers = true;
-        try (BackupStore store = new BucketStore(
-                        "s3://b/main",
-                        bucket.endpoint(),
-                        Duration.ofSeconds(2),
-                        new BucketStore.Encryption(null, null));
+        try (BackupStore store = PlainStore.inBucket(new Bucket("s3://b/main", bucket.endpoint(), Bucket.Patience.OF_COMMAND), Duration.ofSeconds(2));
                 BackupStore.Hold hold = store.hold()) {
             while (bucket.writes.get() < 3) {
                 Thread.sleep(20);
@@ -107,11 +103,7 @@ class BackupPlacesTest {
     @Timeout(60)
     void shouldRenewInAStoreThatRefusesQuotedTags() throws Exception {
         bucket.wantsBareTags = true;
-        try (BackupStore store = new BucketStore(
-                        "s3://b/main",
-                        bucket.endpoint(),
-                        Duration.ofSeconds(2),
-                        new BucketStore.Encryption(null, null));
+        try (BackupStore store = PlainStore.inBucket(new Bucket("s3://b/main", bucket.endpoint(), Bucket.Patience.OF_COMMAND), Duration.ofSeconds(2));
                 BackupStore.Hold hold = store.hold()) {
             while (bucket.writes.get() < 3) {
                 Thread.sleep(20);
@@ -156,7 +148,7 @@ class BackupPlacesTest {
         Files.createDirectory(folder.resolve(".snapshot"));
         Files.createFile(folder.resolve(".DS_Store"));
         LocalCluster.checkIsOurs(folder, "marker");
-        BackupFolder.openFor(new FolderStore(folder), "cluster");
+        BackupFolder.openFor(PlainStore.inFolder(folder), "cluster");
         assertThat(Main.execute("backup", "verify", folder.toString()))
                 .as("without a finished backup")
                 .isEqualTo(1);

@@ -11,7 +11,7 @@ public final class DisturbedBackup {
 
     /** @param disturbance runs just after the cut. One topic must have scheduled records */
     public static void run(HoldfastClient client, Path folder, Runnable disturbance) throws IOException {
-        try (BackupStore files = new FolderStore(folder);
+        try (BackupStore files = PlainStore.inFolder(folder);
                 BackupStore.Hold hold = files.hold()) {
             BackupStore store = Reflection.newProxy(BackupStore.class, (proxy, method, arguments) -> {
                 if (method.getName().equals("put") && arguments[1].toString().endsWith(".scheduled")) {

@@ -12,7 +12,7 @@ public final class DisturbedRestore {
 
     /** @param disturbance runs between the records and the groups. One topic of the backup must have scheduled records */
     public static void run(HoldfastClient client, Path folder, Runnable disturbance) throws IOException {
-        BackupStore files = new FolderStore(folder);
+        BackupStore files = PlainStore.inFolder(folder);
         AtomicBoolean isPlanned = new AtomicBoolean();
         BackupFolder backups = BackupFolder.open(Reflection.newProxy(BackupStore.class, (proxy, method, arguments) -> {
             if (isPlanned.get()

@@ -57,7 +57,16 @@ public final class FakeBucket implements AutoCloseable {
         boolean mustBeNew = call.getRequestHeaders().containsKey("If-None-Match");
         if (key.isEmpty()) {
             StringBuilder list = new StringBuilder("<ListBucketResult>");
-            objects.keySet().forEach(name -> list.append("<Contents><Key>" + name + "</Key></Contents>"));
+            String query = call.getRequestURI().getQuery();
+            String prefix = query.replaceFirst(".*prefix=([^&]*).*", "$1");
+            for (String name : objects.keySet()) {
+                int slash = query.contains("delimiter=") ? name.indexOf('/', prefix.length()) : -1;
+                if (name.startsWith(prefix)) {
+                    list.append(slash < 0
+                            ? "<Contents><Key>" + name + "</Key></Contents>"
+                            : "<CommonPrefixes><Prefix>" + name.substring(0, slash + 1) + "</Prefix></CommonPrefixes>");
+                }
+            }
             answer(call, 200, list + "</ListBucketResult>");
         } else if (refusesConditions && (mustBeNew || match != null)) {
             answer(call, 501, "");
@@ -76,10 +85,18 @@ public final class FakeBucket implements AutoCloseable {
         } else if (call.getRequestMethod().equals("DELETE")) {
             objects.remove(key);
             answer(call, 204, "");
+        } else if (!objects.containsKey(key)) {
+            answer(call, 404, "<Error><Code>NoSuchKey</Code></Error>");
+        } else if (call.getRequestHeaders().containsKey("Range")) {
+            String object = objects.get(key);
+            String[] range = call.getRequestHeaders().getFirst("Range").split("[=-]", -1);
+            int last = Math.min(Integer.parseInt(range[2]), object.length() - 1);
+            call.getResponseHeaders().add("Content-Range", "bytes " + range[1] + "-" + last + "/" + object.length());
+            answer(call, 206, object.substring(Integer.parseInt(range[1]), last + 1));
         } else {
             call.getResponseHeaders().add("ETag", tag(key));
             call.getResponseHeaders().add("Last-Modified", "Tue, 01 Jan 2999 00:00:00 GMT");
-            answer(call, objects.containsKey(key) ? 200 : 404, objects.getOrDefault(key, ""));
+            answer(call, 200, objects.getOrDefault(key, ""));
         }
     }
 

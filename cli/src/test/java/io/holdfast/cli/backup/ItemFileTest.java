@@ -24,7 +24,7 @@ class ItemFileTest {
     Path folder;
 
     private ItemFile file() {
-        return new ItemFile(new FolderStore(folder), NAME);
+        return new ItemFile(PlainStore.inFolder(folder), NAME);
     }
 
     private ItemsPart write(Function<String, ExportedPage> pages) throws IOException {

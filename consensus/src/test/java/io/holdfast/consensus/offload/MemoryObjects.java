@@ -52,7 +52,7 @@ class MemoryObjects implements ObjectStore {
     }
 
     @Override
-    public List<String> topFolders() {
+    public List<String> children(String folder) {
         throw new AssertionError("a partition never lists the store");
     }
 

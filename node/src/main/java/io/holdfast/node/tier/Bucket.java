@@ -1,5 +1,8 @@
 package io.holdfast.node.tier;
 
+import java.util.Set;
+import java.util.Objects;
+import java.time.Duration;
 import io.holdfast.node.config.ConfigException;
 import java.io.IOException;
 import java.net.URI;
@@ -11,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
@@ -25,11 +27,23 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  */
 public final class Bucket implements AutoCloseable {
     public static final String SCHEME = "s3://";
-    private static final int NOT_FOUND = 404;
+    private static final Set<Integer> REFUSALS = Set.of(400, 403, 405, 501);
 
+    private final TimedHttpClient http;
     private final S3Client s3;
     private final String name;
     private final String prefix;
+
+    /**
+     * @param time for a request, and again for each MiB of it
+     * @param retriesTimeouts whether a request that has run out of time is sent again, as after other failures
+     */
+    public record Patience(Duration time, boolean retriesTimeouts) {
+        /** A node reports the failure, and tries again by itself. */
+        static final Patience OF_NODE = new Patience(Duration.ofSeconds(30), false);
+
+        public static final Patience OF_COMMAND = new Patience(OF_NODE.time, true);
+    }
 
     /** Requests to the store. */
     public interface Call<T> {
@@ -41,7 +55,7 @@ public final class Bucket implements AutoCloseable {
      * @param endpoint of a compatible server; null for AWS
      * @throws ConfigException if one of them is not valid
      */
-    public Bucket(String place, @Nullable URI endpoint, ExecutionInterceptor... interceptors) {
+    public Bucket(String place, @Nullable URI endpoint, Patience patience, ExecutionInterceptor... interceptors) {
         String path = place.substring(SCHEME.length());
         int slash = path.indexOf('/');
         name = slash < 0 ? path : path.substring(0, slash);
@@ -54,8 +68,10 @@ public final class Bucket implements AutoCloseable {
         }
         String under = slash < 0 ? "" : path.substring(slash + 1);
         prefix = under.isEmpty() || under.endsWith("/") ? under : under + "/";
-        S3ClientBuilder builder = S3Client.builder().httpClientBuilder(UrlConnectionHttpClient.builder());
+        http = new TimedHttpClient(patience);
+        S3ClientBuilder builder = S3Client.builder().httpClient(http);
         List<ExecutionInterceptor> all = new ArrayList<>(List.of(interceptors));
+        all.add(new WebPages());
         if (endpoint != null) { // few compatible servers support buckets in host names, regions, or trailing checksums
             all.add(new ContentMd5());
             builder.endpointOverride(endpoint)
@@ -70,6 +86,7 @@ public final class Bucket implements AutoCloseable {
             s3 = builder.overrideConfiguration(more -> more.executionInterceptors(all))
                     .build();
         } catch (SdkException e) {
+            http.close();
             throw new ConfigException(this + ": " + e.getMessage());
         }
     }
@@ -86,7 +103,7 @@ public final class Bucket implements AutoCloseable {
     /**
      * Translates the failures of requests for a file or folder.
      *
-     * @throws NoSuchFileException if the store has no such key
+     * @throws NoSuchFileException only if the store itself says that it has no such key
      * @throws ConfigException if there are no credentials, or the bucket does not exist
      */
     public <T> T call(String file, Call<T> call) throws IOException {
@@ -97,12 +114,9 @@ public final class Bucket implements AutoCloseable {
         } catch (NoSuchBucketException e) {
             throw new ConfigException("there is no bucket " + name);
         } catch (S3Exception e) {
-            if (e.statusCode() == NOT_FOUND) { // the answer to a HEAD request has no body with an error code
-                throw new NoSuchFileException(this + file);
-            }
-            String said = e.awsErrorDetails() == null
-                    ? e.getMessage()
-                    : e.awsErrorDetails().errorMessage();
+            String said = isOfStore(e)
+                    ? Objects.requireNonNullElse(e.awsErrorDetails().errorMessage(), e.awsErrorDetails().errorCode())
+                    : "the answer has no error code of S3, so it may come from a proxy";
             throw new IOException(this + file + ": " + said + " (" + e.statusCode() + ")", e);
         } catch (SdkException e) {
             if (String.valueOf(e.getMessage()).startsWith("Unable to load credentials")) { // a long list follows
@@ -113,9 +127,19 @@ public final class Bucket implements AutoCloseable {
         }
     }
 
+    static boolean isOfStore(S3Exception e) {
+        return e.awsErrorDetails() != null && e.awsErrorDetails().errorCode() != null;
+    }
+
+    /** Whether the same request would fail again. */
+    static boolean isRefusal(S3Exception e) {
+        return isOfStore(e) && REFUSALS.contains(e.statusCode());
+    }
+
     @Override
     public void close() {
         s3.close();
+        http.close();
     }
 
     @Override

@@ -1,32 +1,40 @@
 package io.holdfast.node.tier;
 
 import io.holdfast.storage.tier.ObjectStore;
+import io.holdfast.storage.tier.WholeObjects;
 import io.holdfast.v1.TierStore;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import software.amazon.awssdk.core.ResponseInputStream;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.core.sync.ResponseTransformer;
+import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Objects in a bucket. Each call has a time limit, and each failure is an {@link IOException}. */
-final class BucketObjects implements ObjectStore {
+public final class BucketObjects implements WholeObjects {
+    private static final Logger LOG = LoggerFactory.getLogger(BucketObjects.class);
     private static final int RANGE_NOT_SATISFIABLE = 416;
-    private static final Duration CALL_TIME_MAX = Duration.ofSeconds(30);
-    private static final long UPLOAD_BYTES_PER_SECOND_MIN = 256 << 10;
 
     private final Bucket bucket;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    private BucketObjects(Bucket bucket) {
+    public BucketObjects(Bucket bucket) {
         this.bucket = bucket;
     }
 
@@ -35,7 +43,7 @@ final class BucketObjects implements ObjectStore {
             URI endpoint = store.getEndpoint().isEmpty()
                     ? AwsSettings.endpoint().orElse(null)
                     : URI.create(store.getEndpoint());
-            return new BucketObjects(new Bucket(store.getPlace(), endpoint));
+            return new BucketObjects(new Bucket(store.getPlace(), endpoint, Bucket.Patience.OF_NODE));
         } catch (RuntimeException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -43,26 +51,34 @@ final class BucketObjects implements ObjectStore {
 
     @Override
     public void put(String name, Path file) throws IOException {
-        Duration limit = CALL_TIME_MAX.plusSeconds(Files.size(file) / UPLOAD_BYTES_PER_SECOND_MIN);
-        call(
-                name,
-                s3 -> s3.putObject(
-                        put -> put.bucket(bucket.name())
-                                .key(bucket.key(name))
-                                .overrideConfiguration(call -> call.apiCallTimeout(limit)),
-                        RequestBody.fromFile(file)));
+        call(name, s3 -> s3.putObject(put -> put.bucket(bucket.name()).key(bucket.key(name)), RequestBody.fromFile(file)));
+    }
+
+    /** No other user can read it. */
+    @Override
+    public Path scratch(String folder) throws IOException {
+        return Files.createTempFile("holdfast-", "");
+    }
+
+    @Override
+    public void move(Path scratch, String name) throws IOException {
+        put(name, scratch);
+        Files.delete(scratch);
     }
 
     @Override
     public InputStream read(String name, long position, long bytes) throws IOException {
         return call(name, s3 -> {
             try {
-                return new Body(s3.getObject(get -> get.bucket(bucket.name())
-                        .key(bucket.key(name))
-                        .range("bytes=" + position + "-" + (position + bytes - 1))
-                        .overrideConfiguration(call -> call.apiCallTimeout(CALL_TIME_MAX))));
+                return new RangeAnswer(
+                        s3.getObject(get -> get.bucket(bucket.name())
+                                .key(bucket.key(name))
+                                .range("bytes=" + position + "-" + (position + bytes - 1))),
+                        this + name,
+                        position,
+                        bytes);
             } catch (S3Exception e) {
-                if (e.statusCode() != RANGE_NOT_SATISFIABLE) {
+                if (e.statusCode() != RANGE_NOT_SATISFIABLE || !Bucket.isOfStore(e)) {
                     throw e;
                 }
                 return InputStream.nullInputStream();
@@ -70,34 +86,78 @@ final class BucketObjects implements ObjectStore {
         });
     }
 
-    /** A connection that ends early must not look like an object that does. */
-    private static final class Body extends FilterInputStream {
-        private long left;
-
-        Body(ResponseInputStream<GetObjectResponse> response) {
-            super(response);
-            left = Objects.requireNonNullElse(response.response().contentLength(), 0L);
-        }
-
-        @Override
-        public int read(byte[] into, int at, int length) throws IOException {
-            int read = in.read(into, at, length);
-            if (read < 0 && left > 0) {
-                throw new IOException("the connection to the store has ended during a download");
+    /** Through a local copy, so that a failed download is repeated, and a slow reader holds no connection. */
+    @Override
+    public InputStream open(String name) throws IOException {
+        Path copy = scratch("");
+        ResponseTransformer<GetObjectResponse, Long> toCopy = (response, body) -> {
+            try (OutputStream out = Files.newOutputStream(copy)) {
+                return body.transferTo(out);
+            } catch (IOException e) {
+                throw RetryableException.create(e.getMessage(), e);
             }
-            left -= Math.max(0, read);
-            return read;
+        };
+        try {
+            call(name, s3 -> s3.getObject(get -> get.bucket(bucket.name()).key(bucket.key(name)), toCopy));
+            return Files.newInputStream(copy, StandardOpenOption.DELETE_ON_CLOSE);
+        } catch (IOException e) {
+            Files.deleteIfExists(copy);
+            throw e;
         }
     }
 
+    /** If the bucket keeps the versions, a repeated deletion would only add markers. So that is no failure. */
     @Override
     public void delete(String name) throws IOException {
+        delete(name, false);
+    }
+
+    @Override
+    public void erase(String name) throws IOException {
+        delete(name, true);
+    }
+
+    private void delete(String name, boolean mustErase) throws IOException {
+        String key = bucket.key(name);
         try {
-            call(
-                    name,
-                    s3 -> s3.deleteObject(delete -> delete.bucket(bucket.name()).key(bucket.key(name))));
+            call(name, s3 -> {
+                Boolean isOnlyHidden =
+                        s3.deleteObject(delete -> delete.bucket(bucket.name()).key(key)).deleteMarker();
+                if (Boolean.TRUE.equals(isOnlyHidden)) {
+                    deleteVersions(s3, key, mustErase);
+                }
+                return name;
+            });
         } catch (NoSuchFileException e) {
             // S3 itself reports success, but some compatible stores do not.
+        }
+    }
+
+    /** The markers go last, so that no version is ever current again. */
+    private void deleteVersions(S3Client s3, String key, boolean mustErase) throws IOException {
+        try {
+            List<String> versions = new ArrayList<>();
+            List<String> markers = new ArrayList<>();
+            for (var page : s3.listObjectVersionsPaginator(list -> list.bucket(bucket.name()).prefix(key))) {
+                page.versions().stream().filter(it -> it.key().equals(key)).forEach(it -> versions.add(it.versionId()));
+                page.deleteMarkers().stream().filter(it -> it.key().equals(key)).forEach(it -> markers.add(it.versionId()));
+            }
+            versions.addAll(markers);
+            for (String id : versions) {
+                s3.deleteObject(delete -> delete.bucket(bucket.name()).key(key).versionId(id));
+            }
+        } catch (S3Exception e) {
+            if (!Bucket.isRefusal(e)) {
+                throw e;
+            }
+            String advice = "the bucket keeps deleted records as old versions (" + e.statusCode()
+                    + "): permit s3:ListBucketVersions and s3:DeleteObjectVersion, and use no Object Lock";
+            if (mustErase) {
+                throw new IOException(advice, e);
+            }
+            if (!hasWarned.getAndSet(true)) {
+                LOG.warn("{}: {}", this, advice);
+            }
         }
     }
 
@@ -112,27 +172,22 @@ final class BucketObjects implements ObjectStore {
                         .contents()
                         .stream()
                         .limit(namesMax)
-                        .map(object -> nameOf(object.key()))
+                        .map(object -> object.key().substring(bucket.key("").length()))
                         .toList());
     }
 
     @Override
-    public List<String> topFolders() throws IOException {
+    public List<String> children(String folder) throws IOException {
+        String under = bucket.key(folder);
         return call(
-                "",
-                s3 -> s3
-                        .listObjectsV2Paginator(list -> list.bucket(bucket.name())
-                                .prefix(bucket.key(""))
-                                .delimiter("/"))
-                        .commonPrefixes()
-                        .stream()
-                        .map(CommonPrefix::prefix)
-                        .map(folder -> nameOf(folder.substring(0, folder.length() - 1)))
+                folder,
+                s3 -> s3.listObjectsV2Paginator(list -> list.bucket(bucket.name()).prefix(under).delimiter("/")).stream()
+                        .flatMap(page -> Stream.concat(
+                                page.contents().stream().map(S3Object::key),
+                                page.commonPrefixes().stream().map(CommonPrefix::prefix)))
+                        .map(key -> key.substring(under.length()))
+                        .filter(name -> !name.isEmpty()) // consoles create a folder as an object with its name
                         .toList());
-    }
-
-    private String nameOf(String key) {
-        return key.substring(bucket.key("").length());
     }
 
     private <T> T call(String name, Bucket.Call<T> call) throws IOException {

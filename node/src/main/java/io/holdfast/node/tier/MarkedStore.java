@@ -71,9 +71,9 @@ final class MarkedStore implements ObjectStore {
     }
 
     @Override
-    public List<String> topFolders() throws IOException {
+    public List<String> children(String folder) throws IOException {
         checkMarker();
-        return store.topFolders();
+        return store.children(folder);
     }
 
     @Override

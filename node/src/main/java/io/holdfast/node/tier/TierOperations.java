@@ -48,6 +48,9 @@ import java.util.concurrent.TimeUnit;
 /** The operations of TierService. Any thread; the store is used on other threads. */
 final class TierOperations implements AutoCloseable {
     private static final int CHARS_MAX = 500;
+    /** A key of S3 has at most 1,024 bytes, and the name of an object takes the rest. */
+    private static final int BUCKET_PLACE_BYTES = 800;
+
     private static final int CHECKS_MAX = 4;
     private static final byte[] MARKER =
             "A cluster of Holdfast keeps records here. Do not delete or change anything.\n".getBytes(UTF_8);
@@ -115,6 +118,10 @@ final class TierOperations implements AutoCloseable {
                     + " characters and no control character in the place and in the endpoint");
         }
         TierStore normalized = store.toBuilder().setPlace(place).build();
+        if (TierStores.isBucket(normalized) && place.getBytes(UTF_8).length > BUCKET_PLACE_BYTES) {
+            throw Refusal.invalid("use a shorter prefix: with more than " + BUCKET_PLACE_BYTES
+                    + " bytes in the place, the keys of objects are too long for S3");
+        }
         if (!TierStores.isBucket(normalized) && !place.startsWith("/")) {
             throw Refusal.invalid("use s3://BUCKET/PREFIX, or the absolute path of a folder that all nodes share, not '"
                     + store.getPlace() + "'");
@@ -143,11 +150,10 @@ final class TierOperations implements AutoCloseable {
                 .setStore(wanted)
                 .setName(UUID.randomUUID() + ".probe")
                 .build();
-        Path file = Files.write(Files.createTempFile(Files.createDirectories(folder), "", ""), MARKER);
+        Path file = markerFile();
         try {
             store.put(probe.getName(), file);
             try {
-                store.topFolders();
                 findOnAllNodes(context, probe);
             } finally {
                 store.delete(probe.getName());
@@ -156,6 +162,10 @@ final class TierOperations implements AutoCloseable {
         } finally {
             Files.delete(file);
         }
+    }
+
+    private Path markerFile() throws IOException {
+        return Files.write(Files.createTempFile(Files.createDirectories(folder), "", ""), MARKER);
     }
 
     private void findOnAllNodes(RequestContext context, FindObjectRequest probe) {
@@ -174,10 +184,17 @@ final class TierOperations implements AutoCloseable {
         }
     }
 
+    /** Each node has its own credentials and its own way to the store, so each tries all calls. */
     private CompletableFuture<FindObjectResponse> find(FindObjectRequest request) {
         return use(request.getStore(), store -> {
                     if (!MarkedStore.has(store, request.getName())) {
                         throw new IOException("it does not find there what another node has written");
+                    }
+                    Path file = markerFile();
+                    try {
+                        new StoreProbe(store).run(file, !isInUse(request.getStore()));
+                    } finally {
+                        Files.delete(file);
                     }
                 })
                 .thenApply(ok -> FindObjectResponse.getDefaultInstance());
@@ -209,10 +226,13 @@ final class TierOperations implements AutoCloseable {
     }
 
     /** A place that has objects cannot change, so it stays permitted. */
-    private void checkOutsideData(TierStore wanted) throws IOException {
+    private boolean isInUse(TierStore wanted) {
         Tier tier = node.state().image().tier();
-        if (TierStores.isBucket(wanted)
-                || (!tier.topics().isEmpty() && tier.store().getPlace().equals(wanted.getPlace()))) {
+        return !tier.topics().isEmpty() && tier.store().getPlace().equals(wanted.getPlace());
+    }
+
+    private void checkOutsideData(TierStore wanted) throws IOException {
+        if (TierStores.isBucket(wanted) || isInUse(wanted)) {
             return;
         }
         Path place = Path.of(wanted.getPlace());

@@ -45,7 +45,7 @@ public final class TierStores implements Closeable {
             return isBucket(store) ? BucketObjects.open(store) : new FolderObjects(Path.of(store.getPlace()));
         } catch (NoClassDefFoundError e) {
             throw new IOException(
-                    "use a folder, or add s3 and url-connection-client of AWS's SDK to the class path of this node", e);
+                    "use a folder, or add s3 and apache5-client of AWS's SDK to the class path of this node", e);
         }
     }
 

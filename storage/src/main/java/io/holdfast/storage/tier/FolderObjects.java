@@ -1,5 +1,6 @@
 package io.holdfast.storage.tier;
 
+import java.io.OutputStream;
 import com.google.common.io.ByteStreams;
 import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
@@ -16,8 +17,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Objects as files below a folder, which must exist. */
-public final class FolderObjects implements ObjectStore {
+/** Objects as files below a folder. The operating system decides when a call to a hung file server ends. */
+public final class FolderObjects implements WholeObjects {
+    /** An interrupted process can leave a file with this name. */
+    public static final String SCRATCH = "unfinished.tmp";
+
     private static final String UNFINISHED = ".unfinished";
 
     private final Path root;
@@ -31,20 +35,34 @@ public final class FolderObjects implements ObjectStore {
         if (!Files.isDirectory(root)) {
             throw new IOException("there is no folder " + root);
         }
-        Path target = root.resolve(name);
-        Path folder = Objects.requireNonNull(target.getParent());
-        DurableDirectory.create(folder);
         Path unfinished = root.resolve(name + UNFINISHED);
-        try (FileChannel out = FileChannel.open(
-                unfinished,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.WRITE)) {
-            Files.copy(file, Channels.newOutputStream(out));
-            out.force(true);
+        DurableDirectory.create(Objects.requireNonNull(unfinished.getParent()));
+        try (OutputStream out = Files.newOutputStream(unfinished)) {
+            Files.copy(file, out);
         }
-        Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
-        DurableDirectory.force(folder);
+        move(unfinished, name);
+    }
+
+    /** Creates the root if necessary, for its owner alone. */
+    @Override
+    public Path scratch(String folder) throws IOException {
+        DurableDirectory.createPrivate(root);
+        DurableDirectory.create(root.resolve(folder));
+        return root.resolve(folder + SCRATCH);
+    }
+
+    @Override
+    public void move(Path scratch, String name) throws IOException {
+        try (FileChannel channel = FileChannel.open(scratch, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+        Path target = Files.move(scratch, root.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        DurableDirectory.force(Objects.requireNonNull(target.toAbsolutePath().getParent()));
+    }
+
+    @Override
+    public InputStream open(String name) throws IOException {
+        return Files.newInputStream(root.resolve(name));
     }
 
     @Override
@@ -79,11 +97,14 @@ public final class FolderObjects implements ObjectStore {
     }
 
     @Override
-    public List<String> topFolders() throws IOException {
-        try (Stream<Path> files = Files.list(root)) {
-            return files.filter(Files::isDirectory)
-                    .map(file -> file.getFileName().toString())
+    public List<String> children(String folder) throws IOException {
+        try (Stream<Path> files = Files.list(root.resolve(folder))) {
+            return files.map(file -> file.getFileName() + (Files.isDirectory(file) ? "/" : ""))
                     .toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
     }
 

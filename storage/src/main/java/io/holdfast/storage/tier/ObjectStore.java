@@ -14,7 +14,7 @@ public interface ObjectStore extends Closeable {
     void put(String name, Path file) throws IOException;
 
     /**
-     * The stream ends early if the object does.
+     * The stream ends early only if the object does. Any other answer of the store is an exception.
      *
      * @param bytes above 0
      * @throws java.nio.file.NoSuchFileException if there is no such object
@@ -24,6 +24,11 @@ public interface ObjectStore extends Closeable {
     /** Has no effect if there is no such object. */
     void delete(String name) throws IOException;
 
+    /** Like {@link #delete}, but fails if the store keeps an old version of the object. */
+    default void erase(String name) throws IOException {
+        delete(name);
+    }
+
     /**
      * The names of some objects below a folder, at any depth. Empty only if it has none.
      *
@@ -31,6 +36,18 @@ public interface ObjectStore extends Closeable {
      */
     List<String> list(String folder, int namesMax) throws IOException;
 
+    /**
+     * What is directly in a folder, without the folder's name. The names of folders end with a slash.
+     *
+     * @param folder is empty, or ends with a slash
+     */
+    List<String> children(String folder) throws IOException;
+
     /** The first parts of all names that have a slash. */
-    List<String> topFolders() throws IOException;
+    default List<String> topFolders() throws IOException {
+        return children("").stream()
+                .filter(name -> name.endsWith("/"))
+                .map(name -> name.substring(0, name.length() - 1))
+                .toList();
+    }
 }
