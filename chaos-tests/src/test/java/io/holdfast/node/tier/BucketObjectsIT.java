@@ -1,5 +1,6 @@
 package io.holdfast.node.tier;
 
+import com.google.common.io.ByteSource;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -42,7 +43,6 @@ class BucketObjectsIT {
     private static FaultyBucket bucket;
     private static Map<String, String> properties;
     private static BucketObjects store;
-    private static Path small;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
@@ -50,7 +50,6 @@ class BucketObjectsIT {
         properties = bucket.properties("made-up");
         properties.forEach(System::setProperty);
         store = open(Bucket.Patience.OF_NODE);
-        small = Files.write(folder.resolve("small"), CONTENT);
     }
 
     private static BucketObjects open(Bucket.Patience patience) {
@@ -61,7 +60,7 @@ class BucketObjectsIT {
     void repair() throws IOException {
         bucket.set(Fault.NONE);
         bucket.objects().clear();
-        store.put("object", small);
+        store.put("object", ByteSource.wrap(CONTENT));
     }
 
     @AfterAll
@@ -72,8 +71,8 @@ class BucketObjectsIT {
     }
 
     @Test
-    void shouldEndAStalledUploadWithoutAnInterrupt(@TempDir Path folder) throws IOException {
-        Path large = Files.write(folder.resolve("large"), new byte[16 << 20]);
+    void shouldEndAStalledUploadWithoutAnInterrupt() {
+        ByteSource large = ByteSource.wrap(new byte[16 << 20]);
         bucket.set(Fault.STALLED_UPLOAD);
         try (BucketObjects hasty = open(new Bucket.Patience(BRIEF, false))) {
             assertThatIOException().isThrownBy(() -> hasty.put("large", large)).withMessageContaining("too slow");
@@ -120,7 +119,7 @@ class BucketObjectsIT {
     void shouldNotTakeThePageOfAProxyForAResult(Fault fault) {
         bucket.set(fault);
 
-        assertThatIOException().isThrownBy(() -> store.put("new", small));
+        assertThatIOException().isThrownBy(() -> store.put("new", ByteSource.wrap(CONTENT)));
         assertThatIOException().isThrownBy(() -> store.delete("object"));
         assertThatIOException().isThrownBy(() -> store.children(""));
         assertThatIOException().isThrownBy(() -> store.open("object")).isNotInstanceOf(NoSuchFileException.class);
@@ -156,13 +155,13 @@ class BucketObjectsIT {
     void shouldRefuseAStoreThatLacksWhatTheTierNeeds(Fault fault, String advice) {
         bucket.set(fault);
 
-        assertThatIOException().isThrownBy(() -> new StoreProbe(store).run(small, true)).withMessageContaining(advice);
+        assertThatIOException().isThrownBy(() -> new StoreProbe(store).run(true)).withMessageContaining(advice);
     }
 
     @Test
     void shouldKeepUsingATierWhoseVersionsStay() throws IOException {
         bucket.set(Fault.KEPT_VERSIONS);
-        new StoreProbe(store).run(small, false);
+        new StoreProbe(store).run(false);
         store.delete("object");
 
         assertThat(bucket.objects()).isEmpty();

@@ -1,5 +1,6 @@
 package io.holdfast.consensus.offload;
 
+import io.holdfast.storage.log.LogSlice;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.tier.ObjectRows;
 import io.holdfast.internal.v1.OffloadCommand;
@@ -32,6 +33,9 @@ public final class Upload {
         long limit();
 
         List<Long> queueGroups();
+
+        /** Called after the work on so many bytes. It may wait, so that the upload leaves the processors to others. */
+        void pace(int bytes);
     }
 
     /** @param commit returns when the command is applied. If it throws, the command can still be applied */
@@ -54,11 +58,11 @@ public final class Upload {
         Path file = Files.createTempFile(folder, "", "");
         try {
             ObjectFile object =
-                    ObjectFile.write(file, name, replica.log()::look, from, plan.limit(), plan.objectBytes());
+                    ObjectFile.write(file, name, this::read, from, plan.limit(), plan.objectBytes());
             if (object.untilOffset() == from) {
                 return 0;
             }
-            object.upload(store);
+            object.upload(store, plan::pace);
             if (plan.limit() < object.untilOffset()) {
                 return 0;
             }
@@ -71,5 +75,11 @@ public final class Upload {
         } finally {
             Files.deleteIfExists(file);
         }
+    }
+
+    private LogSlice read(long offset, long untilOffset, int bytesMax) throws IOException {
+        LogSlice slice = replica.log().look(offset, untilOffset, bytesMax);
+        plan.pace(slice.bytes().remaining());
+        return slice;
     }
 }

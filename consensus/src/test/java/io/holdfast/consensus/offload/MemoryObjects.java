@@ -1,5 +1,6 @@
 package io.holdfast.consensus.offload;
 
+import com.google.common.io.ByteSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.storage.tier.ObjectStore;
@@ -26,8 +27,8 @@ class MemoryObjects implements ObjectStore {
     }
 
     @Override
-    public void put(String name, Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+    public void put(String name, ByteSource content) throws IOException {
+        byte[] bytes = content.read();
         change(() ->
                 assertThat(objects.put(name, bytes)).as("a name is used once").isNull());
     }

@@ -101,6 +101,9 @@ final class TieredPartition implements Closeable {
             public List<Long> queueGroups() {
                 return List.of(QUEUE_GROUP);
             }
+
+            @Override
+            public void pace(int bytes) {}
         };
         return new Upload(replica, through, commit, plan).run(uploads);
     }

@@ -1,5 +1,9 @@
 package io.holdfast.node.tier;
 
+import software.amazon.awssdk.http.ContentStreamProvider;
+import java.io.UncheckedIOException;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.ByteSource;
 import io.holdfast.storage.tier.ObjectStore;
 import io.holdfast.storage.tier.WholeObjects;
 import io.holdfast.v1.TierStore;
@@ -50,8 +54,16 @@ public final class BucketObjects implements WholeObjects {
     }
 
     @Override
-    public void put(String name, Path file) throws IOException {
-        call(name, s3 -> s3.putObject(put -> put.bucket(bucket.name()).key(bucket.key(name)), RequestBody.fromFile(file)));
+    public void put(String name, ByteSource content) throws IOException {
+        ContentStreamProvider streams = ContentStreamProvider.fromInputStreamSupplier(() -> {
+            try {
+                return content.openStream();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        RequestBody body = RequestBody.fromContentProvider(streams, content.size(), "application/octet-stream");
+        call(name, s3 -> s3.putObject(put -> put.bucket(bucket.name()).key(bucket.key(name)), body));
     }
 
     /** No other user can read it. */
@@ -62,7 +74,7 @@ public final class BucketObjects implements WholeObjects {
 
     @Override
     public void move(Path scratch, String name) throws IOException {
-        put(name, scratch);
+        put(name, MoreFiles.asByteSource(scratch));
         Files.delete(scratch);
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.node.tier;
 
+import com.google.common.io.ByteSource;
 import io.holdfast.consensus.raft.ClusterIds;
 import io.holdfast.storage.tier.ObjectStore;
 import java.io.IOException;
@@ -42,9 +43,9 @@ final class MarkedStore implements ObjectStore {
     }
 
     @Override
-    public void put(String name, Path file) throws IOException {
+    public void put(String name, ByteSource content) throws IOException {
         checkMarker();
-        store.put(name, file);
+        store.put(name, content);
         checkMarker(); // the folder can have gone meanwhile
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.node.tier;
 
+import java.util.concurrent.locks.LockSupport;
 import com.google.common.collect.MapMaker;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.FutureFailures;
@@ -44,6 +45,9 @@ final class Offloader implements AutoCloseable {
     private static final int ROUNDS_PER_HIBERNATED_CHECK = 30;
     private static final int THREADS = 4;
     private static final long FILE_BYTES_MIN = 1 << 20;
+    /** For each pass of an upload over its bytes, while no more than this waits. */
+    private static final double CALM_BYTES_PER_SECOND = 64 << 20;
+
     private static final long PAUSE_SECONDS_MAX = 60;
     /** A disk can stay nearly full for days, and must not cause an object for each record. */
     private static final long TINY_OBJECT_SECONDS = 30;
@@ -61,6 +65,9 @@ final class Offloader implements AutoCloseable {
     private final LongAdder uploadedBytes = new LongAdder();
     private final RepeatedTask rounds;
     private volatile long lastEndNanos;
+    /** Of the partitions that upload, or wait for a thread. */
+    private volatile long waitingBytes;
+
     private int round;
 
     private static final class Progress {
@@ -70,6 +77,8 @@ final class Offloader implements AutoCloseable {
         volatile int failures;
 
         volatile long dueBytes;
+        /** The due records that nobody holds, as of the last look between two objects. */
+        volatile long movableBytes;
 
         boolean isPaused() {
             long seconds = Math.min(PAUSE_SECONDS_MAX, 1L << Math.max(0, failures - 1));
@@ -127,6 +136,10 @@ final class Offloader implements AutoCloseable {
                 }
             }
         }
+        waitingBytes = partitions.values().stream()
+                .filter(progress -> progress.isBusy)
+                .mapToLong(progress -> progress.movableBytes)
+                .sum();
     }
 
     private void look(PartitionReplica replica, Progress progress) {
@@ -158,7 +171,8 @@ final class Offloader implements AutoCloseable {
         } else if (nodes.stream().anyMatch(space::isUnderPressure)) {
             bytesMin = Math.min(bytesMin, FILE_BYTES_MIN);
         }
-        return bytesBefore(replica.log(), limit(replica)) >= bytesMin;
+        progress.movableBytes = bytesBefore(replica.log(), limit(replica));
+        return progress.movableBytes >= bytesMin;
     }
 
     private static long bytesBefore(ReplicaLog log, long offset) {
@@ -221,6 +235,12 @@ final class Offloader implements AutoCloseable {
                 : Math.max(FILE_BYTES_MIN, (disk.freeBytes() - RoomRules.recordsFloor(disk.freeBytesMin())) / THREADS);
     }
 
+    /** An upload at full speed takes a whole processor, which delays writes. So it pauses, but hardly when several objects wait. */
+    static long pauseNanos(int bytes, long waitingBytes) {
+        double backlog = Math.max(1, waitingBytes / CALM_BYTES_PER_SECOND);
+        return (long) (1e9 * bytes / (CALM_BYTES_PER_SECOND * backlog * backlog));
+    }
+
     private final class Plan implements Upload.Plan {
         private final PartitionReplica replica;
 
@@ -250,6 +270,11 @@ final class Offloader implements AutoCloseable {
         @Override
         public List<Long> queueGroups() {
             return holders.queueGroups(replica);
+        }
+
+        @Override
+        public void pace(int bytes) {
+            LockSupport.parkNanos(pauseNanos(bytes, waitingBytes));
         }
     }
 

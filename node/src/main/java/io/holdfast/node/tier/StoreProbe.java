@@ -1,5 +1,7 @@
 package io.holdfast.node.tier;
 
+import java.nio.charset.StandardCharsets;
+import com.google.common.io.ByteSource;
 import io.holdfast.storage.tier.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,14 +23,13 @@ final class StoreProbe {
     }
 
     /**
-     * @param file a short text
      * @param mustErase whether to refuse a store that keeps old versions of deleted objects
      * @throws IOException with advice
      */
-    void run(Path file, boolean mustErase) throws IOException {
-        store.put(name, file);
+    void run(boolean mustErase) throws IOException {
+        byte[] content = name.getBytes(StandardCharsets.UTF_8);
+        store.put(name, ByteSource.wrap(content));
         try {
-            byte[] content = Files.readAllBytes(file);
             checkRange(content, content.length / 2, content.length / 4);
             checkRange(content, content.length / 2, content.length);
             if (!store.topFolders().contains(top) || !store.list(folder, 2).contains(name)) {

@@ -32,7 +32,6 @@ final class StoreWatch implements AutoCloseable {
     private final NodeContext node;
     private final ClusterState state;
     private final TierStores stores;
-    private final Path temporary;
     /** One for the rounds, and one for the trial. */
     private final ExecutorService threads = ThreadPools.upTo(2, ThreadPools.daemons("tier-store-watch-%d"));
 
@@ -40,12 +39,10 @@ final class StoreWatch implements AutoCloseable {
     private CompletableFuture<TryStoreResponse> trial =
             CompletableFuture.completedFuture(TryStoreResponse.getDefaultInstance());
 
-    /** @param temporary a folder for temporary files */
-    StoreWatch(NodeContext node, TierStores stores, Path temporary) {
+    StoreWatch(NodeContext node, TierStores stores) {
         this.node = node;
         this.state = node.state();
         this.stores = stores;
-        this.temporary = temporary;
         rounds = new RepeatedTask(
                 this::round,
                 () -> state.image().tier().hasStore(),
@@ -89,28 +86,17 @@ final class StoreWatch implements AutoCloseable {
                 .isPresent();
     }
 
-    /** Fails unless this node can write and read an object. Callers share a trial, so a store that hangs takes one thread. */
+    /** Fails unless this node passes a {@link StoreProbe}. Callers share a trial, so a store that hangs takes one thread. */
     synchronized CompletableFuture<TryStoreResponse> tryHere() {
         if (trial.isDone()) {
-            trial = CompletableFuture.supplyAsync(this::writeAndRead, threads);
+            trial = CompletableFuture.supplyAsync(this::probe, threads);
         }
         return trial.copy();
     }
 
-    private TryStoreResponse writeAndRead() {
+    private TryStoreResponse probe() {
         try {
-            ObjectStore store = stores.current();
-            String name = UUID.randomUUID() + ".probe";
-            Path file = Files.createTempFile(Files.createDirectories(temporary), "", "");
-            try {
-                store.put(name, Files.writeString(file, name));
-                if (!MarkedStore.has(store, name)) {
-                    throw new IOException("it does not find what it has written");
-                }
-            } finally {
-                Files.delete(file);
-                store.delete(name);
-            }
+            new StoreProbe(stores.current()).run(false);
             return TryStoreResponse.getDefaultInstance();
         } catch (IOException e) {
             throw Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "mend the store of the tier: " + e.getMessage());

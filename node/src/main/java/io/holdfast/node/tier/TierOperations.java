@@ -1,5 +1,6 @@
 package io.holdfast.node.tier;
 
+import com.google.common.io.ByteSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.CharMatcher;
@@ -52,12 +53,11 @@ final class TierOperations implements AutoCloseable {
     private static final int BUCKET_PLACE_BYTES = 800;
 
     private static final int CHECKS_MAX = 4;
-    private static final byte[] MARKER =
-            "A cluster of Holdfast keeps records here. Do not delete or change anything.\n".getBytes(UTF_8);
+    private static final ByteSource MARKER = ByteSource.wrap(
+            "A cluster of Holdfast keeps records here. Do not delete or change anything.\n".getBytes(UTF_8));
 
     private final NodeContext node;
     private final TierOwnership ownership;
-    private final Path folder;
 
     /** Has no queue, so a store that hangs takes only these threads. */
     private final ExecutorService checks = new ThreadPoolExecutor(
@@ -67,11 +67,9 @@ final class TierOperations implements AutoCloseable {
         void run(ObjectStore store) throws IOException;
     }
 
-    /** @param folder for temporary files */
-    TierOperations(NodeContext node, TierOwnership ownership, StoreWatch watch, Path folder) {
+    TierOperations(NodeContext node, TierOwnership ownership, StoreWatch watch) {
         this.node = node;
         this.ownership = ownership;
-        this.folder = folder;
         node.api()
                 .add(ApiService.of(TierServiceGrpc.getServiceDescriptor())
                         .unary(TierServiceGrpc.getSetTierMethod(), this::set)
@@ -151,22 +149,13 @@ final class TierOperations implements AutoCloseable {
                 .setStore(wanted)
                 .setName(UUID.randomUUID() + ".probe")
                 .build();
-        Path file = markerFile();
+        store.put(probe.getName(), MARKER);
         try {
-            store.put(probe.getName(), file);
-            try {
-                findOnAllNodes(context, probe);
-            } finally {
-                store.delete(probe.getName());
-            }
-            store.put(marker, file);
+            findOnAllNodes(context, probe);
         } finally {
-            Files.delete(file);
+            store.delete(probe.getName());
         }
-    }
-
-    private Path markerFile() throws IOException {
-        return Files.write(Files.createTempFile(Files.createDirectories(folder), "", ""), MARKER);
+        store.put(marker, MARKER);
     }
 
     private void findOnAllNodes(RequestContext context, FindObjectRequest probe) {
@@ -191,12 +180,7 @@ final class TierOperations implements AutoCloseable {
                     if (!MarkedStore.has(store, request.getName())) {
                         throw new IOException("it does not find there what another node has written");
                     }
-                    Path file = markerFile();
-                    try {
-                        new StoreProbe(store).run(file, !isInUse(request.getStore()));
-                    } finally {
-                        Files.delete(file);
-                    }
+                    new StoreProbe(store).run(!isInUse(request.getStore()));
                 })
                 .thenApply(ok -> FindObjectResponse.getDefaultInstance());
     }

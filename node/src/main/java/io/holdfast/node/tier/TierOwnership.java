@@ -1,5 +1,6 @@
 package io.holdfast.node.tier;
 
+import com.google.common.io.ByteSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.consensus.ThreadPools;
@@ -42,7 +43,6 @@ final class TierOwnership implements AutoCloseable {
     private final TierStores stores;
     private final NodeHome home;
     private final NodeRow self;
-    private final Path temporary;
     private final long checkNanos;
     private final String token = UUID.randomUUID().toString();
     private final ExecutorService thread = ThreadPools.upTo(1, ThreadPools.daemons("tier-ownership"));
@@ -58,13 +58,11 @@ final class TierOwnership implements AutoCloseable {
     private long tokenWrittenNanos;
     private @Nullable IOException failure;
 
-    /** @param temporary a folder for temporary files */
-    TierOwnership(NodeContext node, TierStores stores, NodeHome home, NodeRow self, Path temporary) {
+    TierOwnership(NodeContext node, TierStores stores, NodeHome home, NodeRow self) {
         this.node = node;
         this.stores = stores;
         this.home = home;
         this.self = self;
-        this.temporary = temporary;
         checkNanos = TimeUnit.MILLISECONDS.toNanos(TierSweeper.roundMs(node.config()));
         tokenWrittenNanos = System.nanoTime();
         checkedNanos = tokenWrittenNanos - checkNanos;
@@ -197,12 +195,7 @@ final class TierOwnership implements AutoCloseable {
     }
 
     private void write(ObjectStore store, String name) throws IOException {
-        Path file = Files.createTempFile(Files.createDirectories(temporary), "", "");
-        try {
-            store.put(name, Files.writeString(file, token));
-        } finally {
-            Files.deleteIfExists(file);
-        }
+        store.put(name, ByteSource.wrap(token.getBytes(UTF_8)));
     }
 
     /** Forgets all tokens and clones. A clone that still runs is found again. Blocks. */

@@ -38,10 +38,10 @@ public final class TierServices implements AutoCloseable {
             throws IOException {
         state = node.state();
         offloader = new Offloader(node, stores, holders, folder);
-        ownership = new TierOwnership(node, stores, home, self, folder);
+        ownership = new TierOwnership(node, stores, home, self);
         sweeper = new TierSweeper(node, stores, ownership, offloader::isUploading);
-        watch = new StoreWatch(node, stores, folder);
-        operations = new TierOperations(node, ownership, watch, folder);
+        watch = new StoreWatch(node, stores);
+        operations = new TierOperations(node, ownership, watch);
         ObjectCache.Source store = range -> range.download(stores.current());
         detours = new DetourCalls(node, store);
         downloads.downloadFrom(new Detours(store, detours, System::nanoTime));

@@ -1,5 +1,6 @@
 package io.holdfast.storage.tier;
 
+import com.google.common.io.ByteSource;
 import java.io.OutputStream;
 import com.google.common.io.ByteStreams;
 import io.holdfast.storage.log.DurableDirectory;
@@ -31,14 +32,14 @@ public final class FolderObjects implements WholeObjects {
     }
 
     @Override
-    public void put(String name, Path file) throws IOException {
+    public void put(String name, ByteSource content) throws IOException {
         if (!Files.isDirectory(root)) {
             throw new IOException("there is no folder " + root);
         }
         Path unfinished = root.resolve(name + UNFINISHED);
         DurableDirectory.create(Objects.requireNonNull(unfinished.getParent()));
         try (OutputStream out = Files.newOutputStream(unfinished)) {
-            Files.copy(file, out);
+            content.copyTo(out);
         }
         move(unfinished, name);
     }

@@ -1,5 +1,7 @@
 package io.holdfast.storage.tier;
 
+import java.util.function.IntConsumer;
+import com.google.common.io.ByteSource;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.storage.log.BatchEntry;
 import io.holdfast.storage.log.Checksums;
@@ -132,12 +134,17 @@ public record ObjectFile(
         return index.position() + index.bytes();
     }
 
-    /** Stores the object, reads it back, and compares it with the file. */
-    public void upload(ObjectStore store) throws IOException {
-        store.put(index.name(), file);
+    /**
+     * Stores the object, reads it back, and compares it with the file.
+     *
+     * @param pace gets the size of each part that is read from the file, and may wait
+     */
+    public void upload(ObjectStore store, IntConsumer pace) throws IOException {
+        ByteSource content = new PacedFile(file, bytes(), pace);
+        store.put(index.name(), content);
         byte[] written = new byte[COMPARED_BYTES];
         byte[] stored = new byte[COMPARED_BYTES];
-        try (InputStream local = Files.newInputStream(file);
+        try (InputStream local = content.openStream();
                 InputStream remote = store.read(index.name(), 0, bytes())) {
             int length;
             while ((length = local.readNBytes(written, 0, COMPARED_BYTES)) > 0) {

@@ -1,5 +1,6 @@
 package io.holdfast.storage.tier;
 
+import com.google.common.io.ByteSource;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,7 +12,7 @@ import java.util.List;
  * long, and a call that fails can still take effect, also later. {@code toString} is the place as the user named it.
  */
 public interface ObjectStore extends Closeable {
-    void put(String name, Path file) throws IOException;
+    void put(String name, ByteSource content) throws IOException;
 
     /**
      * The stream ends early only if the object does. Any other answer of the store is an exception.
