@@ -1,7 +1,5 @@
 package io.holdfast.chaos;
 
-import io.holdfast.client.TopicConfig;
-import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.Position;
 import io.holdfast.client.ReaderSettings;
+import io.holdfast.client.TopicConfig;
 import io.holdfast.consensus.metadata.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** The tier in a bucket, as docs/operate/tier.md sets it up. */
@@ -72,7 +72,9 @@ class TierBucketIT extends TierCluster {
             client.tier().set("s3://versioned", server.endpoint().toString());
 
             ListObjectVersionsResponse left = s3.listObjectVersions(list -> list.bucket("versioned"));
-            assertThat(left.versions()).singleElement().matches(version -> version.key().endsWith(".tier"));
+            assertThat(left.versions())
+                    .singleElement()
+                    .matches(version -> version.key().endsWith(".tier"));
             assertThat(left.deleteMarkers()).isEmpty();
         }
     }
@@ -87,7 +89,13 @@ class TierBucketIT extends TierCluster {
             assertThatThrownBy(() -> client.tier().set("s3://" + BUCKET + "/" + "\u20ac".repeat(310), link.url()))
                     .hasMessageContaining("use a shorter prefix");
             run(0, "tier set s3://" + BUCKET + "/my-cluster --s3-endpoint " + link.url());
-            assertThatThrownBy(() -> client.topics().create("t", TopicConfig.builder().retainBytes(1000).retainLocalBytes(1001L).build()))
+            assertThatThrownBy(() -> client.topics()
+                            .create(
+                                    "t",
+                                    TopicConfig.builder()
+                                            .retainBytes(1000)
+                                            .retainLocalBytes(1001L)
+                                            .build()))
                     .hasMessageContaining("above retain_bytes");
             fill("orders", 300);
             assertThat(numbers("orders")).isEqualTo(range(0, 300));

@@ -99,7 +99,9 @@ public final class FaultyBucket implements AutoCloseable {
     /** @param keyStore a new file for the certificate */
     public static FaultyBucket startWithTls(InetAddress address, Path keyStore) throws IOException {
         List<String> keytool = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-keystore", keyStore.toString()));
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                "-keystore",
+                keyStore.toString()));
         keytool.addAll(Splitter.on(' ')
                 .splitToList("-genkeypair -keyalg EC -dname CN=bucket -storepass " + PASSWORD + " -ext san=ip:"
                         + address.getHostAddress()));
@@ -253,12 +255,14 @@ public final class FaultyBucket implements AutoCloseable {
             int asked = Integer.parseInt(range.group(1));
             int bytes = (int) Math.min(Long.parseLong(range.group(2)) + 1, object.length) - asked;
             int from = now == Fault.WRONG_RANGE ? 0 : asked;
-            call.getResponseHeaders().add("Content-Range", "bytes " + from + "-" + (from + bytes - 1) + "/" + object.length);
+            call.getResponseHeaders()
+                    .add("Content-Range", "bytes " + from + "-" + (from + bytes - 1) + "/" + object.length);
             send(call, 206, object, from, bytes, now);
         }
     }
 
-    private void send(HttpExchange call, int status, byte[] content, int from, int bytes, Fault now) throws IOException {
+    private void send(HttpExchange call, int status, byte[] content, int from, int bytes, Fault now)
+            throws IOException {
         if (bytes == 0 || call.getRequestMethod().equals("HEAD")) {
             call.sendResponseHeaders(status, -1);
             return;

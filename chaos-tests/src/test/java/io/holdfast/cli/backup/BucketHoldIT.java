@@ -1,6 +1,5 @@
 package io.holdfast.cli.backup;
 
-import io.holdfast.node.tier.Bucket;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.chaos.S3Server;
 import io.holdfast.node.config.ConfigException;
+import io.holdfast.node.tier.Bucket;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,6 +70,7 @@ class BucketHoldIT {
     }
 
     private static BackupStore store(S3Server server, Duration forgottenAfter) throws IOException {
-        return PlainStore.inBucket(new Bucket("s3://" + BUCKET + "/b", server.endpoint(), Bucket.Patience.OF_COMMAND), forgottenAfter);
+        return PlainStore.inBucket(
+                new Bucket("s3://" + BUCKET + "/b", server.endpoint(), Bucket.Patience.OF_COMMAND), forgottenAfter);
     }
 }

@@ -35,8 +35,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BucketObjectsIT {
     private static final byte[] CONTENT = "0123456789abcdefg".repeat(100).getBytes(UTF_8);
-    private static final ObjectRange RANGE =
-            new ObjectRange("object", 500, 1000, Checksums.crc32c(ByteBuffer.wrap(Arrays.copyOfRange(CONTENT, 500, 1500))));
+    private static final ObjectRange RANGE = new ObjectRange(
+            "object", 500, 1000, Checksums.crc32c(ByteBuffer.wrap(Arrays.copyOfRange(CONTENT, 500, 1500))));
     private static final Duration BRIEF = Duration.ofMillis(1500);
 
     private static FaultyBucket bucket;
@@ -156,7 +156,9 @@ class BucketObjectsIT {
     void shouldRefuseAStoreThatLacksWhatTheTierNeeds(Fault fault, String advice) {
         bucket.set(fault);
 
-        assertThatIOException().isThrownBy(() -> new StoreProbe(store).run(small, true)).withMessageContaining(advice);
+        assertThatIOException()
+                .isThrownBy(() -> new StoreProbe(store).run(small, true))
+                .withMessageContaining(advice);
     }
 
     @Test

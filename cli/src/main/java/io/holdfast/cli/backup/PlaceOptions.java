@@ -1,13 +1,8 @@
 package io.holdfast.cli.backup;
 
-import software.amazon.awssdk.services.s3.model.PutObjectRequest;
-import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
-import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
-import software.amazon.awssdk.core.interceptor.Context;
-import software.amazon.awssdk.core.SdkRequest;
-import io.holdfast.node.tier.Bucket;
 import io.holdfast.node.config.ConfigException;
 import io.holdfast.node.tier.AwsSettings;
+import io.holdfast.node.tier.Bucket;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -16,6 +11,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import software.amazon.awssdk.core.SdkRequest;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /** Where backups are. */
 final class PlaceOptions {
@@ -70,12 +70,15 @@ final class PlaceOptions {
             throw new ConfigException("use --key-file to encrypt a local folder: --s3-sse is for buckets");
         }
         return isBucket
-                ? PlainStore.inBucket(new Bucket(place, endpoint(), Bucket.Patience.OF_COMMAND, new Encryption(method, kmsKeyId)), FORGOTTEN_AFTER)
+                ? PlainStore.inBucket(
+                        new Bucket(place, endpoint(), Bucket.Patience.OF_COMMAND, new Encryption(method, kmsKeyId)),
+                        FORGOTTEN_AFTER)
                 : PlainStore.inFolder(Path.of(place));
     }
 
     /** Asks for server-side encryption in each write. That includes the lock, because a bucket's policy may refuse other writes. */
-    private record Encryption(@Nullable String method, @Nullable String kmsKeyId) implements ExecutionInterceptor {
+    private record Encryption(
+            @Nullable String method, @Nullable String kmsKeyId) implements ExecutionInterceptor {
         @Override
         public SdkRequest modifyRequest(Context.ModifyRequest context, ExecutionAttributes attributes) {
             return context.request() instanceof PutObjectRequest put

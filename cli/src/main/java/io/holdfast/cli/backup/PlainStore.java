@@ -30,7 +30,8 @@ record PlainStore(WholeObjects objects, String place, Lock lock) implements Back
         return new PlainStore(
                 new BucketObjects(bucket),
                 place,
-                () -> bucket.call(LOCK, s3 -> BucketHold.take(s3, bucket.name(), bucket.key(LOCK), place, forgottenAfter)));
+                () -> bucket.call(
+                        LOCK, s3 -> BucketHold.take(s3, bucket.name(), bucket.key(LOCK), place, forgottenAfter)));
     }
 
     @Override
@@ -46,7 +47,9 @@ record PlainStore(WholeObjects objects, String place, Lock lock) implements Back
     private Optional<String> anyFileIn(String folder) throws IOException {
         for (String child : objects.children(folder)) {
             String name = folder + child;
-            if (!IncidentalFiles.contains(child.replace("/", "")) && !name.equals(LOCK) && !name.equals(FolderObjects.SCRATCH)) {
+            if (!IncidentalFiles.contains(child.replace("/", ""))
+                    && !name.equals(LOCK)
+                    && !name.equals(FolderObjects.SCRATCH)) {
                 Optional<String> file = child.endsWith("/") ? anyFileIn(name) : Optional.of(name);
                 if (file.isPresent()) {
                     return file;
@@ -74,7 +77,9 @@ record PlainStore(WholeObjects objects, String place, Lock lock) implements Back
 
     @Override
     public List<String> list(String folder) throws IOException {
-        return objects.children(folder).stream().filter(name -> !name.endsWith("/")).toList();
+        return objects.children(folder).stream()
+                .filter(name -> !name.endsWith("/"))
+                .toList();
     }
 
     @Override

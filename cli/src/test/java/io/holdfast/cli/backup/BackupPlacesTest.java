@@ -1,11 +1,11 @@
 package io.holdfast.cli.backup;
 
-import io.holdfast.node.tier.Bucket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.cli.Main;
 import io.holdfast.cli.local.LocalCluster;
+import io.holdfast.node.tier.Bucket;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +48,8 @@ class BackupPlacesTest {
     }
 
     private BackupStore store() throws IOException {
-        return PlainStore.inBucket(new Bucket("s3://b/main", bucket.endpoint(), Bucket.Patience.OF_COMMAND), Duration.ofHours(1));
+        return PlainStore.inBucket(
+                new Bucket("s3://b/main", bucket.endpoint(), Bucket.Patience.OF_COMMAND), Duration.ofHours(1));
     }
 
     private void assertOneHolderAtATime() throws IOException {
@@ -90,7 +91,9 @@ class BackupPlacesTest {
     @Test
     void shouldRenewAfterLostAnswers() throws Exception {
         bucket.losesAnswers = true;
-        try (BackupStore store = PlainStore.inBucket(new Bucket("s3://b/main", bucket.endpoint(), Bucket.Patience.OF_COMMAND), Duration.ofSeconds(2));
+        try (BackupStore store = PlainStore.inBucket(
+                        new Bucket("s3://b/main", bucket.endpoint(), Bucket.Patience.OF_COMMAND),
+                        Duration.ofSeconds(2));
                 BackupStore.Hold hold = store.hold()) {
             while (bucket.writes.get() < 3) {
                 Thread.sleep(20);
@@ -103,7 +106,9 @@ class BackupPlacesTest {
     @Timeout(60)
     void shouldRenewInAStoreThatRefusesQuotedTags() throws Exception {
         bucket.wantsBareTags = true;
-        try (BackupStore store = PlainStore.inBucket(new Bucket("s3://b/main", bucket.endpoint(), Bucket.Patience.OF_COMMAND), Duration.ofSeconds(2));
+        try (BackupStore store = PlainStore.inBucket(
+                        new Bucket("s3://b/main", bucket.endpoint(), Bucket.Patience.OF_COMMAND),
+                        Duration.ofSeconds(2));
                 BackupStore.Hold hold = store.hold()) {
             while (bucket.writes.get() < 3) {
                 Thread.sleep(20);

@@ -62,9 +62,11 @@ public final class FakeBucket implements AutoCloseable {
             for (String name : objects.keySet()) {
                 int slash = query.contains("delimiter=") ? name.indexOf('/', prefix.length()) : -1;
                 if (name.startsWith(prefix)) {
-                    list.append(slash < 0
-                            ? "<Contents><Key>" + name + "</Key></Contents>"
-                            : "<CommonPrefixes><Prefix>" + name.substring(0, slash + 1) + "</Prefix></CommonPrefixes>");
+                    list.append(
+                            slash < 0
+                                    ? "<Contents><Key>" + name + "</Key></Contents>"
+                                    : "<CommonPrefixes><Prefix>" + name.substring(0, slash + 1)
+                                            + "</Prefix></CommonPrefixes>");
                 }
             }
             answer(call, 200, list + "</ListBucketResult>");

@@ -1,6 +1,5 @@
 package io.holdfast.node.admin;
 
-import io.holdfast.v1.TopicConfig;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.memory.StateKind;
 import io.holdfast.consensus.memory.StateMemory;
@@ -47,6 +46,7 @@ import io.holdfast.v1.ListTopicsResponse;
 import io.holdfast.v1.MirrorProgress;
 import io.holdfast.v1.ResourceType;
 import io.holdfast.v1.Topic;
+import io.holdfast.v1.TopicConfig;
 import io.holdfast.v1.TopicServiceGrpc;
 import io.holdfast.v1.TrimTopicRequest;
 import io.holdfast.v1.TrimTopicResponse;

@@ -105,8 +105,9 @@ public final class TopicSettings {
                 && after.getRetainLocalBytes() > after.getRetainBytes()
                 && !(after.getRetainBytes() == before.getRetainBytes()
                         && after.getRetainLocalBytes() == before.getRetainLocalBytes())) {
-            throw Refusal.invalid("lower or remove retain_local_bytes (local.retention.bytes): it is above retain_bytes,"
-                    + " which counts the records in the tier too");
+            throw Refusal.invalid(
+                    "lower or remove retain_local_bytes (local.retention.bytes): it is above retain_bytes,"
+                            + " which counts the records in the tier too");
         }
     }
 

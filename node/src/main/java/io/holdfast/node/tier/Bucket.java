@@ -1,15 +1,15 @@
 package io.holdfast.node.tier;
 
-import java.util.Set;
-import java.util.Objects;
-import java.time.Duration;
 import io.holdfast.node.config.ConfigException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.NoSuchFileException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -115,7 +115,9 @@ public final class Bucket implements AutoCloseable {
             throw new ConfigException("there is no bucket " + name);
         } catch (S3Exception e) {
             String said = isOfStore(e)
-                    ? Objects.requireNonNullElse(e.awsErrorDetails().errorMessage(), e.awsErrorDetails().errorCode())
+                    ? Objects.requireNonNullElse(
+                            e.awsErrorDetails().errorMessage(),
+                            e.awsErrorDetails().errorCode())
                     : "the answer has no error code of S3, so it may come from a proxy";
             throw new IOException(this + file + ": " + said + " (" + e.statusCode() + ")", e);
         } catch (SdkException e) {

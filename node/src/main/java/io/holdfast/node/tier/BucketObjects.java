@@ -51,7 +51,9 @@ public final class BucketObjects implements WholeObjects {
 
     @Override
     public void put(String name, Path file) throws IOException {
-        call(name, s3 -> s3.putObject(put -> put.bucket(bucket.name()).key(bucket.key(name)), RequestBody.fromFile(file)));
+        call(
+                name,
+                s3 -> s3.putObject(put -> put.bucket(bucket.name()).key(bucket.key(name)), RequestBody.fromFile(file)));
     }
 
     /** No other user can read it. */
@@ -121,8 +123,9 @@ public final class BucketObjects implements WholeObjects {
         String key = bucket.key(name);
         try {
             call(name, s3 -> {
-                Boolean isOnlyHidden =
-                        s3.deleteObject(delete -> delete.bucket(bucket.name()).key(key)).deleteMarker();
+                Boolean isOnlyHidden = s3.deleteObject(
+                                delete -> delete.bucket(bucket.name()).key(key))
+                        .deleteMarker();
                 if (Boolean.TRUE.equals(isOnlyHidden)) {
                     deleteVersions(s3, key, mustErase);
                 }
@@ -138,9 +141,12 @@ public final class BucketObjects implements WholeObjects {
         try {
             List<String> versions = new ArrayList<>();
             List<String> markers = new ArrayList<>();
-            for (var page : s3.listObjectVersionsPaginator(list -> list.bucket(bucket.name()).prefix(key))) {
+            for (var page : s3.listObjectVersionsPaginator(
+                    list -> list.bucket(bucket.name()).prefix(key))) {
                 page.versions().stream().filter(it -> it.key().equals(key)).forEach(it -> versions.add(it.versionId()));
-                page.deleteMarkers().stream().filter(it -> it.key().equals(key)).forEach(it -> markers.add(it.versionId()));
+                page.deleteMarkers().stream()
+                        .filter(it -> it.key().equals(key))
+                        .forEach(it -> markers.add(it.versionId()));
             }
             versions.addAll(markers);
             for (String id : versions) {
@@ -181,13 +187,17 @@ public final class BucketObjects implements WholeObjects {
         String under = bucket.key(folder);
         return call(
                 folder,
-                s3 -> s3.listObjectsV2Paginator(list -> list.bucket(bucket.name()).prefix(under).delimiter("/")).stream()
-                        .flatMap(page -> Stream.concat(
-                                page.contents().stream().map(S3Object::key),
-                                page.commonPrefixes().stream().map(CommonPrefix::prefix)))
-                        .map(key -> key.substring(under.length()))
-                        .filter(name -> !name.isEmpty()) // consoles create a folder as an object with its name
-                        .toList());
+                s3 ->
+                        s3
+                                .listObjectsV2Paginator(list ->
+                                        list.bucket(bucket.name()).prefix(under).delimiter("/"))
+                                .stream()
+                                .flatMap(page -> Stream.concat(
+                                        page.contents().stream().map(S3Object::key),
+                                        page.commonPrefixes().stream().map(CommonPrefix::prefix)))
+                                .map(key -> key.substring(under.length()))
+                                .filter(name -> !name.isEmpty()) // consoles create a folder as an object with its name
+                                .toList());
     }
 
     private <T> T call(String name, Bucket.Call<T> call) throws IOException {

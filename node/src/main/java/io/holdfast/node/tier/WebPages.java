@@ -21,7 +21,8 @@ final class WebPages implements ExecutionInterceptor {
             if (context.responseBody().orElse(null) instanceof Abortable page) {
                 page.abort();
             }
-            throw SdkClientException.create("the answer is a web page: check the endpoint, and each proxy before the store");
+            throw SdkClientException.create(
+                    "the answer is a web page: check the endpoint, and each proxy before the store");
         }
     }
 }

@@ -46,15 +46,23 @@ class TopicUpdatesTest {
     @Test
     void shouldRefuseOnlyANewLocalLimitAboveTheRetention() {
         TopicConfig stored = TOPIC.getConfig();
-        TopicConfig longer = stored.toBuilder().setRetainLocalFor(Durations.fromHours(2)).build();
+        TopicConfig longer =
+                stored.toBuilder().setRetainLocalFor(Durations.fromHours(2)).build();
         TopicConfig larger = stored.toBuilder().setRetainLocalBytes(1001).build();
 
-        assertThatThrownBy(() -> TopicSettings.checkLocalLimits(stored, longer)).hasMessageContaining("above retain_for");
-        assertThatThrownBy(() -> TopicSettings.checkLocalLimits(stored, larger)).hasMessageContaining("above retain_bytes");
-        TopicSettings.checkLocalLimits(longer, longer.toBuilder().setRetainLocalBytes(1000).build());
-        TopicSettings.checkLocalLimits(larger, larger.toBuilder().setRetainLocalFor(Durations.fromHours(1)).build());
-        TopicSettings.checkLocalLimits(stored, longer.toBuilder().clearRetainFor().build());
-        TopicSettings.checkLocalLimits(stored, larger.toBuilder().clearRetainBytes().build());
+        assertThatThrownBy(() -> TopicSettings.checkLocalLimits(stored, longer))
+                .hasMessageContaining("above retain_for");
+        assertThatThrownBy(() -> TopicSettings.checkLocalLimits(stored, larger))
+                .hasMessageContaining("above retain_bytes");
+        TopicSettings.checkLocalLimits(
+                longer, longer.toBuilder().setRetainLocalBytes(1000).build());
+        TopicSettings.checkLocalLimits(
+                larger,
+                larger.toBuilder().setRetainLocalFor(Durations.fromHours(1)).build());
+        TopicSettings.checkLocalLimits(
+                stored, longer.toBuilder().clearRetainFor().build());
+        TopicSettings.checkLocalLimits(
+                stored, larger.toBuilder().clearRetainBytes().build());
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.holdfast.storage.tier;
 
-import java.io.OutputStream;
 import com.google.common.io.ByteStreams;
 import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
