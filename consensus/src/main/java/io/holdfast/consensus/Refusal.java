@@ -1,5 +1,6 @@
 package io.holdfast.consensus;
 
+import java.util.concurrent.TimeUnit;
 import io.holdfast.v1.ErrorReason;
 import io.holdfast.v1.WriteOutcome;
 import java.time.Duration;
@@ -40,6 +41,7 @@ public final class Refusal extends RuntimeException {
     /** A fact of UNAVAILABLE: see {@link #loginExpired}. */
     private static final String LOGIN_EXPIRED = "login_expired";
 
+    private static final long ASK_AGAIN_MS = 50;
     private static final long serialVersionUID = 1L;
 
     private final ErrorReason reason;
@@ -286,6 +288,21 @@ public final class Refusal extends RuntimeException {
 
     public boolean isDownloading() {
         return DOWNLOADING.equals(facts.get(TIER));
+    }
+
+    /**
+     * Completes when a refused read should be repeated: after its download, or when its {@link #precedence} ends. Another node does not
+     * report the end of its download, so it is asked again soon. Otherwise like {@link #awaited}. Null if no download is under way.
+     */
+    public @Nullable CompletableFuture<Void> download() {
+        if (!isDownloading()) {
+            return null;
+        }
+        if (awaited == null) {
+            return new CompletableFuture<Void>().completeOnTimeout(null, ASK_AGAIN_MS, TimeUnit.MILLISECONDS);
+        }
+        long millis = precedence().toMillis();
+        return millis == 0 ? awaited.copy() : awaited.copy().completeOnTimeout(null, millis, TimeUnit.MILLISECONDS);
     }
 
     /**

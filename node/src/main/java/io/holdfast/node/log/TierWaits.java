@@ -16,32 +16,14 @@ import org.jspecify.annotations.Nullable;
  * Waits for downloads from the tier, without a thread, memory or a turn that other reads could use.
  *
  * <p>A read of one partition waits by itself. A reader of several partitions reserves memory first, and so its reads are refused at once. It
- * continues with the other partitions, and comes back after the {@link #download}. Only for the time of {@link Refusal#precedence} do the
+ * continues with the other partitions, and comes back after the {@link Refusal#download}. Only for the time of {@link Refusal#precedence} do the
  * others wait.
  */
-public final class TierWaits {
+final class TierWaits {
     /** The caller should get the reason, and not its own timeout. */
     private static final long BEFORE_DEADLINE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** Another node does not report the end of its download. */
-    private static final long ASK_AGAIN_MS = 50;
 
     private TierWaits() {}
-
-    /**
-     * Completes when a refused read should be repeated: after its download, or when its precedence ends. The future never fails, and
-     * its thread must not be kept. Null if no download is under way.
-     */
-    public static @Nullable CompletableFuture<Void> download(Refusal refusal) {
-        if (!refusal.isDownloading()) {
-            return null;
-        }
-        CompletableFuture<Void> here = Refusal.awaited(refusal);
-        if (here == null) {
-            return new CompletableFuture<Void>().completeOnTimeout(null, ASK_AGAIN_MS, TimeUnit.MILLISECONDS);
-        }
-        Duration precedence = refusal.precedence();
-        return precedence.isZero() ? here : here.completeOnTimeout(null, precedence.toNanos(), TimeUnit.NANOSECONDS);
-    }
 
     /** Repeats the read of a request until its deadline, unless the caller holds memory meanwhile. */
     static <T> CompletableFuture<T> repeat(
@@ -58,7 +40,7 @@ public final class TierWaits {
             long left = deadlineNanos - BEFORE_DEADLINE_NANOS - System.nanoTime();
             CompletableFuture<Void> download =
                     left > 0 && (cause instanceof Refusal || cause instanceof StatusRuntimeException)
-                            ? download(Errors.refusal(cause))
+                            ? Errors.refusal(cause).download()
                             : null;
             return download == null
                     ? CompletableFuture.failedFuture(cause)

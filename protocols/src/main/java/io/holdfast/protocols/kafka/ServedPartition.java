@@ -78,7 +78,7 @@ public final class ServedPartition {
     }
 
     /**
-     * Reads stored batches without waiting, also not for the tier: see {@link io.holdfast.node.log.TierWaits}.
+     * Reads stored batches without waiting, also not for the tier: see {@link io.holdfast.consensus.Refusal#download}.
      * If the consumer is far behind, it reads committed records ahead. Every refusal is one of the future.
      *
      * @param uncommitted whether the reader takes records of open transactions

@@ -7,7 +7,6 @@ import io.holdfast.consensus.Timer;
 import io.holdfast.internal.v1.ParentPartition;
 import io.holdfast.internal.v1.TopicRow;
 import io.holdfast.node.log.IntactReplicas;
-import io.holdfast.node.log.TierWaits;
 import io.holdfast.node.request.ConnectionMemory;
 import io.holdfast.node.request.Errors;
 import io.holdfast.node.request.RequestContext;
@@ -336,7 +335,7 @@ public final class LogFollower {
     }
 
     private void failed(Partition partition, Refusal refusal) {
-        CompletableFuture<Void> download = TierWaits.download(refusal);
+        CompletableFuture<Void> download = refusal.download();
         if (download != null) {
             readAfter(partition, download, !refusal.precedence().isZero());
             return;

@@ -3,7 +3,6 @@ package io.holdfast.node.gateway.kafka.log;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.node.gateway.kafka.wire.FetchedRecords;
 import io.holdfast.node.gateway.kafka.wire.KafkaErrors;
-import io.holdfast.node.log.TierWaits;
 import io.holdfast.node.request.Errors;
 import io.holdfast.protocols.kafka.ResponseMemory;
 import io.holdfast.protocols.kafka.ServedPartition;
@@ -203,7 +202,7 @@ final class FetchRound {
     CompletableFuture<Void> downloadsWithPrecedence() {
         CompletableFuture<?>[] downloads = cold.values().stream()
                 .filter(refusal -> !refusal.precedence().isZero())
-                .map(TierWaits::download)
+                .map(Refusal::download)
                 .toArray(CompletableFuture[]::new);
         return downloads.length == 0 ? null : CompletableFuture.allOf(downloads);
     }
@@ -223,7 +222,7 @@ final class FetchRound {
             }
         }
         cold.values().stream()
-                .map(TierWaits::download)
+                .map(Refusal::download)
                 .filter(Objects::nonNull)
                 .forEach(download -> download.thenRun(wake));
         return () -> waits.forEach(Runnable::run);
