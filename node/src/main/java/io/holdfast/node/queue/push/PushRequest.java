@@ -2,27 +2,21 @@ package io.holdfast.node.queue.push;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.CharMatcher;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.internal.v1.GroupRow;
-import io.holdfast.node.config.PushHosts;
 import io.holdfast.node.message.RecordAttributes;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.PushConfig;
 import io.holdfast.v1.PushFormat;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.StoredRecord;
-import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http.DefaultFullHttpRequest;
-import io.netty.handler.codec.http.DefaultHttpHeaders;
-import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValidationUtil;
-import io.netty.handler.codec.http.HttpHeaderValues;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpVersion;
-import io.netty.util.AsciiString;
+import java.io.ByteArrayInputStream;
 import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.util.Base64;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import tools.jackson.databind.ObjectMapper;
@@ -39,25 +33,31 @@ final class PushRequest {
                     + "|http2-settings|proxy(-.*)?|authorization|cookie|user-agent|via|forwarded|x-forwarded-.*"
                     + "|x-real-ip|x-http-method.*|x-method-override|x-(original|rewrite)-url|" + METADATA + ".*");
 
-    private final URI endpoint;
-    private final HttpHeaders headers = new DefaultHttpHeaders();
-    private final byte[] body;
+    private static final Pattern NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
+    private static final Pattern VALUE = Pattern.compile("[\\p{Print}\\t]*");
+
+    private final HttpRequest.Builder http;
 
     PushRequest(GroupRow group, Delivery delivery) {
         PushConfig push = group.getConfig().getPush();
-        endpoint = URI.create(URI.create(push.getEndpoint()).toASCIIString());
         boolean hasHeaders = push.getFormat() == PushFormat.PUSH_FORMAT_RAW_WITH_HEADERS;
         boolean isRaw = hasHeaders || push.getFormat() == PushFormat.PUSH_FORMAT_RAW;
-        body = isRaw ? delivery.getRecord().getRecord().getValue().toByteArray() : wrapped(group, delivery);
-        headers.set(HttpHeaderNames.HOST, endpoint.getRawAuthority())
-                .set(HttpHeaderNames.USER_AGENT, "Holdfast")
-                .set(
-                        HttpHeaderNames.CONTENT_TYPE,
-                        isRaw ? HttpHeaderValues.APPLICATION_OCTET_STREAM : HttpHeaderValues.APPLICATION_JSON)
-                .setInt(HttpHeaderNames.CONTENT_LENGTH, body.length);
+        byte[] body = isRaw ? delivery.getRecord().getRecord().getValue().toByteArray() : wrapped(group, delivery);
+        http = HttpRequest.newBuilder(URI.create(URI.create(push.getEndpoint()).toASCIIString()))
+                .header("user-agent", "Holdfast")
+                .header("content-type", isRaw ? "application/octet-stream" : "application/json")
+                .POST(inParts(body));
         if (hasHeaders) {
             addHeaders(group, delivery.getRecord());
         }
+    }
+
+    /** {@link BodyPublishers#ofByteArray} would hold a second copy, which the budget does not count. */
+    private static BodyPublisher inParts(byte[] body) {
+        return body.length == 0
+                ? BodyPublishers.noBody()
+                : BodyPublishers.fromPublisher(
+                        BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)), body.length);
     }
 
     private static byte[] wrapped(GroupRow group, Delivery delivery) {
@@ -105,27 +105,18 @@ final class PushRequest {
         }
     }
 
+    /** Java sends only ASCII in headers. Other text becomes an encoded word of RFC 2047. */
     private void setIfValid(String name, String value) {
-        AsciiString nameBytes = new AsciiString(name.getBytes(UTF_8), false);
-        AsciiString valueBytes = new AsciiString(value.trim().getBytes(UTF_8), false);
-        if (!name.isEmpty()
-                && HttpHeaderValidationUtil.validateToken(nameBytes) < 0
-                && HttpHeaderValidationUtil.validateValidHeaderValue(valueBytes) < 0) {
-            headers.set(nameBytes, valueBytes);
+        String text = value.trim();
+        if (!CharMatcher.ascii().matchesAllOf(text)) {
+            text = "=?UTF-8?B?" + Base64.getEncoder().encodeToString(text.getBytes(UTF_8)) + "?=";
+        }
+        if (NAME.matcher(name).matches() && VALUE.matcher(text).matches()) {
+            http.setHeader(name, text);
         }
     }
 
-    Origin origin() {
-        return new Origin("https".equalsIgnoreCase(endpoint.getScheme()), PushHosts.target(endpoint));
-    }
-
-    /** A message for one write. */
-    FullHttpRequest toHttp() {
-        String path = endpoint.getRawPath().isEmpty() ? "/" : endpoint.getRawPath();
-        String query = endpoint.getRawQuery() == null ? "" : "?" + endpoint.getRawQuery();
-        FullHttpRequest request = new DefaultFullHttpRequest(
-                HttpVersion.HTTP_1_1, HttpMethod.POST, path + query, Unpooled.wrappedBuffer(body));
-        request.headers().set(headers);
-        return request;
+    HttpRequest toHttp() {
+        return http.build();
     }
 }

@@ -48,7 +48,7 @@ final class Pusher {
             NodeContext node,
             PushedQueues queues,
             EventLoop loop,
-            PushClient client,
+            PushCalls calls,
             PushBudget budget,
             LargeMessageLimiter encodings,
             PushMetrics metrics) {}
@@ -237,7 +237,7 @@ final class Pusher {
         long grantedMs = Durations.toMillis(delivery.getLease()); // lease_total_max may have cut it
         long timeoutMs = Math.min(leaseMs(), grantedMs - Math.min(SETTLE_MS, grantedMs / 5));
         long started = System.nanoTime();
-        CompletableFuture<PushResult> open = parts.client.post(request, timeoutMs);
+        CompletableFuture<PushResult> open = parts.calls.post(request, timeoutMs);
         requests.add(open);
         parts.metrics.open.incrementAndGet();
         return open.thenApply(answer -> {

@@ -9,7 +9,6 @@ import io.holdfast.node.request.NodeContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,7 +38,7 @@ final class Pushers implements AutoCloseable {
                 node,
                 queues,
                 loop,
-                new PushClient(loop, SslContextBuilder.forClient(), node.executor()),
+                new PushCalls(loop, null, node.executor()),
                 new PushBudget(node.memory().share(MemoryUse.PUSH)),
                 new LargeMessageLimiter(
                         node.config().limits().batchBytesMax(),
@@ -87,6 +86,7 @@ final class Pushers implements AutoCloseable {
                 .thenComposeAsync(ok -> CompletableFuture.allOf(stopping.toArray(CompletableFuture[]::new)), loop)
                 .completeOnTimeout(null, CLOSE_MS_MAX, TimeUnit.MILLISECONDS)
                 .join();
+        parts.calls().close();
         loop.parent().shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
     }
 }

@@ -11,8 +11,14 @@ import io.holdfast.v1.Delivery;
 import io.holdfast.v1.PushFormat;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.StoredRecord;
-import io.netty.handler.codec.http.FullHttpRequest;
 import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Flow;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,7 +41,7 @@ class PushRequestTest {
                         .build());
     }
 
-    private static FullHttpRequest http(PushFormat format, String... headers) {
+    private static HttpRequest http(PushFormat format, String... headers) {
         Record.Builder record =
                 Record.newBuilder().setKey(ByteString.copyFromUtf8("k")).setValue(ByteString.copyFromUtf8("hello"));
         for (int i = 0; i < headers.length; i += 2) {
@@ -44,13 +50,39 @@ class PushRequestTest {
         return request("http://localhost:81?a=%20é", format, record).toHttp();
     }
 
+    private static String body(HttpRequest request) {
+        BodySubscriber<String> text = BodySubscribers.ofString(UTF_8);
+        request.bodyPublisher().orElseThrow().subscribe(new Flow.Subscriber<ByteBuffer>() {
+            @Override
+            public void onSubscribe(Flow.Subscription subscription) {
+                text.onSubscribe(subscription);
+            }
+
+            @Override
+            public void onNext(ByteBuffer part) {
+                text.onNext(List.of(part));
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                text.onError(failure);
+            }
+
+            @Override
+            public void onComplete() {
+                text.onComplete();
+            }
+        });
+        return text.getBody().toCompletableFuture().join();
+    }
+
     @Test
     void shouldWrapAsPubSubDoes() throws IOException {
-        FullHttpRequest request = http(PushFormat.PUSH_FORMAT_WRAPPED, "region", "eu");
+        HttpRequest request = http(PushFormat.PUSH_FORMAT_WRAPPED, "region", "eu");
 
-        assertThat(request.uri()).isEqualTo("/?a=%20%C3%A9");
-        assertThat(request.headers().get("content-type")).isEqualTo("application/json");
-        assertThat(JSON.readTree(request.content().toString(UTF_8))).isEqualTo(JSON.readTree("""
+        assertThat(request.uri()).hasToString("http://localhost:81?a=%20%C3%A9");
+        assertThat(request.headers().allValues("content-type")).containsExactly("application/json");
+        assertThat(JSON.readTree(body(request))).isEqualTo(JSON.readTree("""
                 {"deliveryAttempt": 3, "subscription": "mail", "message": {
                   "attributes": {"region": "eu"}, "data": "aGVsbG8=", "orderingKey": "k",
                   "messageId": "100000000000007", "message_id": "100000000000007",
@@ -60,10 +92,10 @@ class PushRequestTest {
 
     @Test
     void shouldSendOnlyTheValueIfRaw() {
-        FullHttpRequest request = http(PushFormat.PUSH_FORMAT_RAW, "region", "eu");
+        HttpRequest request = http(PushFormat.PUSH_FORMAT_RAW, "region", "eu");
 
-        assertThat(request.content().toString(UTF_8)).isEqualTo("hello");
-        assertThat(request.headers().names()).containsOnly("host", "user-agent", "content-type", "content-length");
+        assertThat(body(request)).isEqualTo("hello");
+        assertThat(request.headers().map()).containsOnlyKeys("user-agent", "content-type");
     }
 
     @Test
@@ -72,18 +104,20 @@ class PushRequestTest {
                                 PushFormat.PUSH_FORMAT_RAW_WITH_HEADERS,
                                 "region",
                                 "eu",
+                                "city",
+                                "Köln",
                                 "empty",
                                 "",
                                 "Content-Type",
                                 "text/plain")
                         .headers()
-                        .entries())
-                .map(header -> header.getKey() + ": " + header.getValue())
+                        .map()
+                        .entrySet())
+                .map(header -> header.getKey().toLowerCase(Locale.ROOT) + ": " + String.join(",", header.getValue()))
                 .containsOnly(
-                        "host: localhost:81",
                         "user-agent: Holdfast",
-                        "content-length: 5",
-                        "Content-Type: text/plain",
+                        "city: =?UTF-8?B?S8O2bG4=?=",
+                        "content-type: text/plain",
                         "region: eu",
                         "empty: ",
                         "x-goog-pubsub-subscription-name: mail",

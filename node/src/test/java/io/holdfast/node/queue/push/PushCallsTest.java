@@ -3,43 +3,44 @@ package io.holdfast.node.queue.push;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.holdfast.v1.PushFormat;
 import io.holdfast.v1.Record;
-import io.netty.channel.EventLoop;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.handler.ssl.SslContextBuilder;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class PushClientTest {
+class PushCallsTest {
     private static final String OK = "HTTP/1.1 200 OK|Content-Length: 2||ok";
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    private final EventLoop loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger connections = new AtomicInteger();
-    private PushClient client = new PushClient(loop, SslContextBuilder.forClient(), threads);
+    private final CompletableFuture<Void> dropped = new CompletableFuture<>();
+    private PushCalls calls = new PushCalls(threads, null, threads);
     private ServerSocket server;
 
     private interface Script {
@@ -48,7 +49,7 @@ class PushClientTest {
 
     @AfterEach
     void stop() throws IOException {
-        loop.parent().shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        calls.close();
         server.close();
         threads.shutdownNow();
     }
@@ -63,6 +64,8 @@ class PushClientTest {
                 threads.submit(() -> {
                     try (socket) {
                         script.run(socket);
+                    } finally {
+                        dropped.complete(null);
                     }
                     return null;
                 });
@@ -83,16 +86,22 @@ class PushClientTest {
     }
 
     private PushResult post(String base) {
-        PushRequest request = PushRequestTest.request(
-                base + ":" + server.getLocalPort(), PushFormat.PUSH_FORMAT_RAW, Record.newBuilder());
-        return CompletableFuture.completedFuture(request)
-                .thenComposeAsync(one -> client.post(one, 120_000), loop)
-                .join();
+        return start(base, 0, 120_000).join();
+    }
+
+    private CompletableFuture<PushResult> start(String base, int bytes, long timeoutMs) {
+        Record.Builder record = Record.newBuilder().setValue(ByteString.copyFrom(new byte[bytes]));
+        return calls.post(
+                PushRequestTest.request(base + ":" + server.getLocalPort(), PushFormat.PUSH_FORMAT_RAW, record),
+                timeoutMs);
     }
 
     @ParameterizedTest
     @CsvSource({
-        "HTTP/1.1 102 Processing||, HTTP status 102, true",
+        "HTTP/1.1 102 Processing||HTTP/1.1 200 OK||, HTTP status 200, true",
+        "HTTP/1.1 102 Processing||, the connection closed without a response, false",
+        "HTTP/1.1 204 None|Content-Length: 2||ok, HTTP status 204, true",
+        "HTTP/1.1 401 Who|Content-Length: 0||, HTTP status 401, false",
         "HTTP/1.1 103 Hints||HTTP/1.1 204 None||, HTTP status 204, true",
         "HTTP/1.0 201 Created||until the end, HTTP status 201, true",
         "HTTP/1.1 202 Cut|Content-Length: 9||a, HTTP status 202, true",
@@ -139,22 +148,109 @@ class PushClientTest {
     }
 
     @Test
+    void shouldFrameTheRequestAndAskForNoOtherProtocol() throws IOException {
+        CompletableFuture<List<String>> head = new CompletableFuture<>();
+        serve(new ServerSocket(), socket -> {
+            head.complete(new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8))
+                    .lines()
+                    .takeWhile(line -> !line.isEmpty())
+                    .map(line -> line.toLowerCase(Locale.ROOT))
+                    .toList());
+            write(socket, OK);
+        });
+
+        post("http://127.0.0.1");
+
+        assertThat(head.join())
+                .containsOnly(
+                        "post / http/1.1",
+                        "host: 127.0.0.1:" + server.getLocalPort(),
+                        "user-agent: holdfast",
+                        "content-type: application/octet-stream",
+                        "content-length: 0");
+    }
+
+    @Test
+    void shouldSayThatItCannotConnect() throws IOException {
+        serve(new ServerSocket(), _ -> {});
+        server.close();
+
+        assertThat(post("http://127.0.0.1").text()).isEqualTo("cannot connect");
+    }
+
+    @Test
+    void shouldCloseTheConnectionOfARequestThatIsEndedEarly() throws IOException {
+        CompletableFuture<Void> arrived = new CompletableFuture<>();
+        serve(new ServerSocket(), socket -> {
+            answer(socket, "");
+            arrived.complete(null);
+            socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+        });
+        CompletableFuture<PushResult> open = start("http://127.0.0.1", 0, 120_000);
+        arrived.join();
+
+        open.complete(PushResult.ABORTED);
+
+        assertThat(dropped).succeedsWithin(PATIENCE);
+    }
+
+    @Test
+    void shouldTakeTheStatusOfAResponseWhoseBodyTrickles(@TempDir Path folder) throws Exception {
+        SSLContext tls = serveWithTls(folder, socket -> {
+            answer(socket, "HTTP/1.1 200 OK|Content-Length: 60000||");
+            while (true) {
+                write(socket, "a");
+                LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+            }
+        });
+        calls = new PushCalls(threads, tls, threads);
+
+        assertThat(start("https://localhost", 0, 600_000))
+                .succeedsWithin(PATIENCE)
+                .isEqualTo(PushResult.of(200));
+        assertThat(dropped).succeedsWithin(PATIENCE);
+    }
+
+    @Test
+    void shouldGiveUpIfTheServerStopsReadingTheBody(@TempDir Path folder) throws Exception {
+        CompletableFuture<Void> givenUp = new CompletableFuture<>();
+        SSLContext tls = serveWithTls(folder, socket -> {
+            socket.getInputStream().read();
+            givenUp.join();
+            socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+        });
+        calls = new PushCalls(threads, tls, threads);
+
+        assertThat(start("https://localhost", 32 << 20, 3_000))
+                .succeedsWithin(PATIENCE)
+                .isEqualTo(PushResult.none("no response within 3000 ms"));
+        givenUp.complete(null);
+        assertThat(dropped).succeedsWithin(PATIENCE);
+    }
+
+    @Test
     void shouldVerifyTheIssuerAndTheHostOfACertificate(@TempDir Path folder) throws Exception {
-        KeyStore keys = keysOfLocalhost(folder.resolve("keys.p12"));
-        KeyManagerFactory managers = KeyManagerFactory.getInstance("PKIX");
-        managers.init(keys, "password".toCharArray());
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(managers.getKeyManagers(), null, null);
-        serve(tls.getServerSocketFactory().createServerSocket(), socket -> answer(socket, OK));
+        SSLContext tls = serveWithTls(folder, socket -> answer(socket, OK));
 
         assertThat(post("https://localhost").text()).contains("certificate");
 
-        client = new PushClient(
-                loop,
-                SslContextBuilder.forClient().trustManager((X509Certificate) keys.getCertificate("mykey")),
-                threads);
+        calls.close();
+        calls = new PushCalls(threads, tls, threads);
         assertThat(post("https://localhost").status()).isEqualTo(200);
         assertThat(post("https://127.0.0.1").text()).contains("certificate");
+    }
+
+    /** The result trusts the server. */
+    private SSLContext serveWithTls(Path folder, Script script) throws Exception {
+        KeyStore keys = keysOfLocalhost(folder.resolve("keys.p12"));
+        KeyManagerFactory managers = KeyManagerFactory.getInstance("PKIX");
+        managers.init(keys, "password".toCharArray());
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(keys);
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(managers.getKeyManagers(), trust.getTrustManagers(), null);
+        serve(tls.getServerSocketFactory().createServerSocket(), script);
+        return tls;
     }
 
     private static KeyStore keysOfLocalhost(Path file) throws Exception {
