@@ -348,6 +348,32 @@ public final class Scenarios {
                     SickDiskScripts::hungDisks,
                     SYNCS),
             Scenario.of(
+                    "slow-disk-of-four",
+                    "the same as slow-disk, on four nodes of which one is dead",
+                    SickDiskScripts.withFourthNode(SickDiskScripts::slowDisks),
+                    PROCESSES,
+                    SYNCS),
+            Scenario.of(
+                            "slow-disk-of-five",
+                            "the same as slow-disk, on five nodes of which one is dead",
+                            SickDiskScripts::slowDisks,
+                            PROCESSES,
+                            SYNCS)
+                    .withNodes(5),
+            Scenario.of(
+                    "hung-disk-of-four",
+                    "the same as hung-disk, on four nodes of which one is dead",
+                    SickDiskScripts.withFourthNode(SickDiskScripts::hungDisks),
+                    PROCESSES,
+                    SYNCS),
+            Scenario.of(
+                            "hung-disk-of-five",
+                            "the same as hung-disk, on five nodes of which one is dead",
+                            SickDiskScripts::hungDisks,
+                            PROCESSES,
+                            SYNCS)
+                    .withNodes(5),
+            Scenario.of(
                     "failed-flush",
                     "a flush fails: the node must stop and not try again",
                     DiskScripts::failedFlushes,

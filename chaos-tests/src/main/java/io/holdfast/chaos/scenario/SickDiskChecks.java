@@ -2,6 +2,7 @@ package io.holdfast.chaos.scenario;
 
 import io.holdfast.chaos.environment.Environment;
 import io.holdfast.client.HoldfastClient;
+import io.holdfast.client.NodeDescription;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
 import io.holdfast.client.ReplicaDescription;
@@ -13,13 +14,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** What a cluster must do while disks hang or are slow. It writes to topics of its own, with a partition for each node. One thread. */
+/** What a cluster must do while disks hang or are slow. It writes to topics of its own, with a partition for each node that runs. One thread. */
 final class SickDiskChecks implements AutoCloseable {
     private static final Duration WRITES_CONTINUE = Duration.ofSeconds(15);
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -34,7 +37,7 @@ final class SickDiskChecks implements AutoCloseable {
     private final Producer producer;
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final int partitions;
+    private List<Integer> running;
     private int topics;
     private String active = "";
     private String hibernated = "";
@@ -44,7 +47,35 @@ final class SickDiskChecks implements AutoCloseable {
         this.log = log;
         this.client = HoldfastClient.connect(environment.clients());
         this.producer = client.newProducer();
-        this.partitions = environment.nodes().size();
+        this.running = environment.nodes();
+    }
+
+    /** A node that the metadata can do without, together with any other one. Needs four or five nodes. */
+    int spareNode() {
+        int voters = running.size() == 4 ? 3 : 5;
+        List<NodeDescription> nodes = new ArrayList<>();
+        ClusterView.await(voters + " voters on the metadata", PATIENCE, () -> {
+            nodes.clear();
+            nodes.addAll(client.cluster().describe().nodes());
+            return nodes.stream().filter(NodeDescription::votesOnMetadata).count() == voters;
+        });
+        return Collections.min(nodes, Comparator.comparing(NodeDescription::votesOnMetadata))
+                .id();
+    }
+
+    /** Waits until all others miss the node, so that new topics get no replica on it. */
+    void awaitDead(int dead) {
+        running = running.stream().filter(node -> node != dead).toList();
+        ClusterView.await(
+                "all nodes to miss node " + dead,
+                PATIENCE,
+                () -> running.stream()
+                        .flatMap(node -> client.cluster().describe(environment.address(node)).nodes().stream())
+                        .noneMatch(node -> node.id() == dead && node.reachable()));
+    }
+
+    List<Integer> running() {
+        return running;
     }
 
     /** Creates a topic that has leaders, and one that has never been written to. */
@@ -68,12 +99,15 @@ final class SickDiskChecks implements AutoCloseable {
         log.note(sick, "written-after-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
     }
 
-    /** Waits until the node and all others name its disk, and it leads nothing. Its other pages must answer too. */
+    /**
+     * Waits until the node and all others name its disk. It must lead no partition that can do without it, and its other pages must answer
+     * too.
+     */
     void awaitSick(int sick) throws IOException, InterruptedException {
         ClusterView.await(
                 "all nodes to name the disk of node " + sick,
                 PATIENCE,
-                () -> environment.nodes().stream()
+                () -> running.stream()
                         .filter(node -> node != sick)
                         .map(node -> client.cluster().health(environment.address(node)))
                         .allMatch(health -> health.diskTroubles().containsKey(sick)
@@ -81,7 +115,13 @@ final class SickDiskChecks implements AutoCloseable {
         expect(sick, "/health/ready", 503, "the disk of ");
         expect(sick, "/health/live", 200, "live");
         expect(sick, "/metrics", 200, "holdfast_disk_sick 1");
-        expect(sick, "/metrics", 200, "holdfast_partitions_leading 0");
+        if (running.equals(environment.nodes())) {
+            expect(sick, "/metrics", 200, "holdfast_partitions_leading 0");
+        }
+        ClusterView.await(
+                "other leaders of " + active,
+                WRITES_CONTINUE,
+                () -> client.topics().partitions(active).stream().noneMatch(one -> one.leaderNode() == sick));
     }
 
     void awaitReady(int node) throws IOException {
@@ -94,13 +134,13 @@ final class SickDiskChecks implements AutoCloseable {
         long end = System.nanoTime() + CALM.toNanos();
         while (System.nanoTime() < end) {
             write(PATIENCE, List.of(active));
-            for (int node : environment.nodes()) {
+            for (int node : running) {
                 expect(node, "/health/ready", 200, "ready");
             }
         }
         long elections = terms() - before;
         log.note(0, "elections", elections);
-        if (elections > (long) ELECTIONS_PER_PARTITION_MAX * partitions) {
+        if (elections > (long) ELECTIONS_PER_PARTITION_MAX * running.size()) {
             throw new IllegalStateException(elections + " elections in " + active + " while all disks were slow");
         }
     }
@@ -110,12 +150,12 @@ final class SickDiskChecks implements AutoCloseable {
         List<ReplicaDescription> leaders = new ArrayList<>();
         ClusterView.await("the leaders of " + active, PATIENCE, () -> {
             leaders.clear();
-            environment.nodes().stream()
+            running.stream()
                     .flatMap(node -> client.cluster().describe(environment.address(node)).replicas().stream())
                     .filter(replica ->
                             replica.partition().topic().equals(active) && replica.role() == ReplicaRole.LEADER)
                     .forEach(leaders::add);
-            return leaders.size() == partitions;
+            return leaders.size() == running.size();
         });
         return leaders.stream().mapToLong(ReplicaDescription::term).sum();
     }
@@ -123,7 +163,7 @@ final class SickDiskChecks implements AutoCloseable {
     /** Each attempt has another name, because one that fails may have created its topic. */
     private String newTopic() {
         ClusterView.await("a new topic", PATIENCE, () -> {
-            client.topics().create("sick-disk-" + ++topics, partitions, Scenario.NODES);
+            client.topics().create("sick-disk-" + ++topics, running.size(), Scenario.NODES);
             return true;
         });
         return "sick-disk-" + topics;
@@ -134,7 +174,7 @@ final class SickDiskChecks implements AutoCloseable {
         long end = System.nanoTime() + limit.toNanos();
         List<CompletableFuture<?>> sent = new ArrayList<>();
         for (String topic : to) {
-            for (int partition = 0; partition < partitions; partition++) {
+            for (int partition = 0; partition < running.size(); partition++) {
                 sent.add(producer.send(ProducerRecord.of(topic, partition, null, new byte[1])));
             }
         }

@@ -1,8 +1,9 @@
 package io.holdfast.chaos.scenario;
 
+import java.io.IOException;
 import java.time.Duration;
 
-/** Scripts in which the disks of nodes hang or are slow. */
+/** Scripts in which the disks of nodes hang or are slow. In a cluster of four or five nodes, one node is dead meanwhile. */
 final class SickDiskScripts {
     private static final Duration SLOW = Duration.ofSeconds(1);
     private static final Duration FOREVER = Duration.ofDays(1);
@@ -12,6 +13,7 @@ final class SickDiskScripts {
     /** In turn: the flushes of the metadata leader, and all changes of files on the leader of a partition. */
     static void hungDisks(Run run) throws Exception {
         try (SickDiskChecks checks = run.sickDiskChecks()) {
+            killSpareNode(run, checks);
             for (int round = 0; run.goesOn() || round < 2; round++) {
                 checks.prepare();
                 int node = round % 2 == 0 ? run.metadataLeader() : run.leader();
@@ -36,6 +38,7 @@ final class SickDiskScripts {
     /** In turn: one node, and all nodes. */
     static void slowDisks(Run run) throws Exception {
         try (SickDiskChecks checks = run.sickDiskChecks()) {
+            killSpareNode(run, checks);
             for (int round = 0; run.goesOn() || round < 2; round++) {
                 checks.prepare();
                 if (round % 2 == 0) {
@@ -44,6 +47,22 @@ final class SickDiskScripts {
                     slowOnAll(run, checks);
                 }
             }
+        }
+    }
+
+    /** The fourth node joins later. As a founder it would vote on the metadata, and two of four votes are no majority. */
+    static Scenario.Faults withFourthNode(Scenario.Faults script) {
+        return run -> {
+            run.addNode();
+            script.inject(run);
+        };
+    }
+
+    private static void killSpareNode(Run run, SickDiskChecks checks) throws IOException {
+        if (run.nodes().size() > Scenario.NODES) {
+            int spare = checks.spareNode();
+            run.kill(spare);
+            checks.awaitDead(spare);
         }
     }
 
@@ -58,11 +77,11 @@ final class SickDiskScripts {
     }
 
     private static void slowOnAll(Run run, SickDiskChecks checks) throws Exception {
-        for (int node : run.nodes()) {
+        for (int node : checks.running()) {
             run.slowSyncs(node, SLOW);
         }
         checks.checkCalm();
-        for (int node : run.nodes()) {
+        for (int node : checks.running()) {
             run.slowSyncs(node, Duration.ZERO);
         }
         run.awaitProgress(Scenarios.PROGRESS);
