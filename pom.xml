@@ -149,6 +149,8 @@
           <exclusion><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId></exclusion>
         </exclusions>
       </dependency>
+      <!-- Pushes, and the SDK's client below. -->
+      <dependency><groupId>org.apache.httpcomponents.client5</groupId><artifactId>httpclient5</artifactId><version>5.6.4</version></dependency>
       <!-- Buckets. Unlike the JDK's HTTP client, this one can end a stalled upload over TLS. -->
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId><version>${awssdk.version}</version></dependency>
       <dependency>

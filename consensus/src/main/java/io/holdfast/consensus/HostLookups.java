@@ -24,6 +24,9 @@ public final class HostLookups extends AddressResolverGroup<InetSocketAddress> {
     /** For the names of nodes. */
     public static final HostLookups NODES = new HostLookups("node-lookup", HostLookups::askSystem);
 
+    /** For the names that users choose, which must not take the threads of {@link #NODES}. */
+    public static final HostLookups ENDPOINTS = new HostLookups("endpoint-lookup", HostLookups::askSystem);
+
     private static final int THREADS_MAX = 256;
 
     private final Executor threads;

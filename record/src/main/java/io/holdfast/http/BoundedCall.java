@@ -1,5 +1,6 @@
 package io.holdfast.http;
 
+import java.net.http.HttpResponse.BodyHandlers;
 import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -27,38 +28,11 @@ import org.jspecify.annotations.Nullable;
  * timeout of Java's client ends with the headers. A call that exceeds a limit loses its connection. Any thread.
  */
 public final class BoundedCall {
-    public static final String CLOSED = "the connection closed without a response";
-
     private static final int IDLE_SECONDS = 30;
 
-    private final CompletableFuture<Integer> status = new CompletableFuture<>();
-    private final CompletableFuture<byte[]> body = new CompletableFuture<>();
-    private final Duration limit;
-    private final int bytesMax;
+    private BoundedCall() {}
 
     public record Response(int status, byte[] body) {}
-
-    /** Starts the call. */
-    public BoundedCall(HttpClient client, HttpRequest request, Duration limit, int bytesMax) {
-        this.limit = limit;
-        this.bytesMax = bytesMax;
-        CompletableFuture<HttpResponse<byte[]>> sent = client.sendAsync(request, head -> {
-            status.complete(head.statusCode());
-            return BodySubscribers.limiting(BodySubscribers.ofByteArray(), bytesMax);
-        });
-        sent.whenComplete((response, failure) -> {
-            if (failure == null) {
-                body.complete(response.body());
-            } else {
-                body.completeExceptionally(failure);
-            }
-        });
-        body.orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS).whenComplete((_, failure) -> {
-            if (failure != null) {
-                sent.cancel(true);
-            }
-        });
-    }
 
     /**
      * For a client of HTTP/1.1 that follows no redirect. It has one thread, because with more, Java can miss the end of a TLS handshake.
@@ -79,32 +53,25 @@ public final class BoundedCall {
         return tls == null ? client : client.sslContext(tls);
     }
 
-    /** Completes when the headers have arrived, and never fails. */
-    public CompletableFuture<Integer> status() {
-        return status;
-    }
-
-    /** Completes within the limit. Let it fail to end the call earlier. */
-    public CompletableFuture<byte[]> body() {
-        return body;
-    }
-
-    /** @throws IOException as {@link #explain} makes it */
-    public Response await() throws IOException {
+    /** @throws IOException an {@link SSLException}, an {@link HttpTimeoutException}, or another whose message has no text of the server */
+    public static Response send(HttpClient client, HttpRequest request, Duration limit, int bytesMax)
+            throws IOException {
+        CompletableFuture<HttpResponse<byte[]>> sent =
+                client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), bytesMax));
         try {
-            byte[] bytes = body.get();
-            return new Response(status.join(), bytes);
-        } catch (ExecutionException e) {
-            throw explain(e);
+            HttpResponse<byte[]> response = sent.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return new Response(response.statusCode(), response.body());
+        } catch (ExecutionException | TimeoutException e) {
+            throw explain(e, limit, bytesMax);
         } catch (InterruptedException e) {
-            body.cancel(false);
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
+        } finally {
+            sent.cancel(true);
         }
     }
 
-    /** An {@link SSLException}, an {@link HttpTimeoutException}, or another failure whose message has no text of the server. */
-    public IOException explain(Throwable failure) {
+    private static IOException explain(Throwable failure, Duration limit, int bytesMax) {
         for (Throwable cause : Throwables.getCausalChain(failure)) {
             String text = String.valueOf(cause.getMessage());
             IOException known = switch (cause) {
@@ -116,11 +83,7 @@ public final class BoundedCall {
                             Throwables.getRootCause(cause) instanceof UnresolvedAddressException
                                     ? "cannot resolve the name"
                                     : "cannot connect");
-                case ProtocolException _ ->
-                    new IOException(
-                            text.startsWith("Header size too big") || text.startsWith("Too many interim")
-                                    ? "the headers of the response are too large"
-                                    : "the response is not valid HTTP");
+                case ProtocolException _ -> new IOException("the response is not valid HTTP");
                 case IOException _
                 when text.startsWith("body exceeds capacity") ->
                     new IOException("the response has more than " + bytesMax + " bytes");
@@ -131,6 +94,6 @@ public final class BoundedCall {
                 return known;
             }
         }
-        return new IOException(status.isDone() ? "the connection closed inside the response" : CLOSED, failure);
+        return new IOException("the connection closed without a complete response", failure);
     }
 }

@@ -66,7 +66,7 @@ public final class LocalHttp {
                 BoundedCall.client(tls).proxy(HttpClient.Builder.NO_PROXY).build();
         try {
             Response response =
-                    new BoundedCall(client, HttpRequest.newBuilder(page).build(), CALL_TIME, REASON_BYTES_MAX).await();
+                    BoundedCall.send(client, HttpRequest.newBuilder(page).build(), CALL_TIME, REASON_BYTES_MAX);
             if (response.status() == HttpURLConnection.HTTP_OK) {
                 return "";
             }

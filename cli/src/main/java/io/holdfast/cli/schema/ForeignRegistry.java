@@ -193,7 +193,7 @@ final class ForeignRegistry implements AutoCloseable {
             request.header("Authorization", authorization);
         }
         try {
-            return new BoundedCall(client, request.build(), callTime, RESPONSE_BYTES_MAX).await();
+            return BoundedCall.send(client, request.build(), callTime, RESPONSE_BYTES_MAX);
         } catch (IOException e) {
             throw new IOException(
                     (e instanceof SSLException ? "check --from-ca" : "check the URL") + ": cannot read " + url + ": "

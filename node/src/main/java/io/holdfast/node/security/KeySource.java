@@ -111,7 +111,7 @@ public final class KeySource {
         HttpClient client = BoundedCall.client(authority == null ? null : TlsContexts.trusting(authority))
                 .build();
         try {
-            Response response = new BoundedCall(client, request, CALL_TIME, BYTES_MAX).await();
+            Response response = BoundedCall.send(client, request, CALL_TIME, BYTES_MAX);
             if (response.status() / 100 != 2) {
                 throw new IOException("HTTP status " + response.status());
             }

@@ -1,28 +1,36 @@
 package io.holdfast.node.queue.push;
 
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.client5.http.classic.methods.HttpPost;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.base.CharMatcher;
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.internal.v1.GroupRow;
+import io.holdfast.node.config.PushHosts;
 import io.holdfast.node.message.RecordAttributes;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.PushConfig;
 import io.holdfast.v1.PushFormat;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.StoredRecord;
-import java.io.ByteArrayInputStream;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValidationUtil;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.util.Base64;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The HTTP request that delivers one record, in the formats of Google Pub/Sub. It does not change after its creation. */
+/** The HTTP request that delivers one record, in the formats of Google Pub/Sub. For one call. */
 final class PushRequest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String METADATA = "x-goog-pubsub-";
@@ -34,30 +42,22 @@ final class PushRequest {
                     + "|x-real-ip|x-http-method.*|x-method-override|x-(original|rewrite)-url|" + METADATA + ".*");
 
     private static final Pattern NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
-    private static final Pattern VALUE = Pattern.compile("[\\p{Print}\\t]*");
+    private static final Pattern VALUE = Pattern.compile("[\\t\\P{Cntrl}]*");
 
-    private final HttpRequest.Builder http;
+    private final HttpPost http;
 
     PushRequest(GroupRow group, Delivery delivery) {
         PushConfig push = group.getConfig().getPush();
+        http = new HttpPost(URI.create(push.getEndpoint()).toASCIIString());
         boolean hasHeaders = push.getFormat() == PushFormat.PUSH_FORMAT_RAW_WITH_HEADERS;
         boolean isRaw = hasHeaders || push.getFormat() == PushFormat.PUSH_FORMAT_RAW;
         byte[] body = isRaw ? delivery.getRecord().getRecord().getValue().toByteArray() : wrapped(group, delivery);
-        http = HttpRequest.newBuilder(URI.create(URI.create(push.getEndpoint()).toASCIIString()))
-                .header("user-agent", "Holdfast")
-                .header("content-type", isRaw ? "application/octet-stream" : "application/json")
-                .POST(inParts(body));
+        http.setEntity(new ByteArrayEntity(body, null));
+        http.setHeader("user-agent", "Holdfast");
+        http.setHeader("content-type", isRaw ? "application/octet-stream" : "application/json");
         if (hasHeaders) {
             addHeaders(group, delivery.getRecord());
         }
-    }
-
-    /** {@link BodyPublishers#ofByteArray} would hold a second copy, which the budget does not count. */
-    private static BodyPublisher inParts(byte[] body) {
-        return body.length == 0
-                ? BodyPublishers.noBody()
-                : BodyPublishers.fromPublisher(
-                        BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)), body.length);
     }
 
     private static byte[] wrapped(GroupRow group, Delivery delivery) {
@@ -105,18 +105,13 @@ final class PushRequest {
         }
     }
 
-    /** Java sends only ASCII in headers. Other text becomes an encoded word of RFC 2047. */
     private void setIfValid(String name, String value) {
-        String text = value.trim();
-        if (!CharMatcher.ascii().matchesAllOf(text)) {
-            text = "=?UTF-8?B?" + Base64.getEncoder().encodeToString(text.getBytes(UTF_8)) + "?=";
-        }
-        if (NAME.matcher(name).matches() && VALUE.matcher(text).matches()) {
-            http.setHeader(name, text);
+        if (NAME.matcher(name).matches() && VALUE.matcher(value.trim()).matches()) {
+            http.setHeader(name, value.trim());
         }
     }
 
-    HttpRequest toHttp() {
-        return http.build();
+    HttpPost toHttp() {
+        return http;
     }
 }

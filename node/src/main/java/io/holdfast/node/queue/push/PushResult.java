@@ -1,6 +1,5 @@
 package io.holdfast.node.queue.push;
 
-import io.holdfast.http.BoundedCall;
 import java.util.Set;
 
 /**
@@ -10,13 +9,13 @@ import java.util.Set;
  * @param text for operators. It has nothing of the URL and no text of the endpoint, because both can contain secrets
  */
 record PushResult(int status, String text) {
-    static final PushResult CLOSED = none(BoundedCall.CLOSED);
+    static final PushResult CLOSED = none("the connection closed without a response");
 
     /** The node has ended the request, so it is no failure of the record. */
     static final PushResult ABORTED = none("aborted");
 
-    /** As in Google Pub/Sub, which also has 102. For Java's client, that status is no response yet. */
-    private static final Set<Integer> SUCCESSES = Set.of(200, 201, 202, 204);
+    /** As in Google Pub/Sub. */
+    private static final Set<Integer> SUCCESSES = Set.of(102, 200, 201, 202, 204);
 
     static PushResult of(int status) {
         return new PushResult(status, "HTTP status " + status);

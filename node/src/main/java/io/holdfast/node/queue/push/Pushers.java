@@ -1,5 +1,7 @@
 package io.holdfast.node.queue.push;
 
+import io.holdfast.consensus.ThreadPools;
+import org.apache.hc.core5.ssl.SSLContexts;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
@@ -38,7 +40,7 @@ final class Pushers implements AutoCloseable {
                 node,
                 queues,
                 loop,
-                new PushCalls(loop, null, node.executor()),
+                new PushCalls(ThreadPools.untilStopped(loop), SSLContexts::createDefault),
                 new PushBudget(node.memory().share(MemoryUse.PUSH)),
                 new LargeMessageLimiter(
                         node.config().limits().batchBytesMax(),
