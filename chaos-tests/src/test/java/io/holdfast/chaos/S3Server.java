@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -152,7 +153,12 @@ public final class S3Server implements Closeable {
         long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(START_MS);
         while (true) {
             try (S3Client client = server.client()) {
-                client.createBucket(create -> create.bucket(bucket));
+                if (client.listBuckets().buckets().isEmpty()) {
+                    client.createBucket(create -> create.bucket(bucket));
+                }
+                // SeaweedFS has buckets long before it can store an object.
+                client.putObject(put -> put.bucket(bucket).key("first"), RequestBody.fromString("ready"));
+                client.deleteObject(delete -> delete.bucket(bucket).key("first"));
                 return server;
             } catch (RuntimeException e) {
                 if (!process.isAlive() || System.nanoTime() > until) {

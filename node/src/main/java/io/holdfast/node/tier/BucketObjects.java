@@ -23,6 +23,7 @@ import software.amazon.awssdk.core.sync.ResponseTransformer;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
@@ -139,17 +140,12 @@ public final class BucketObjects implements WholeObjects {
     /** The markers go last, so that no version is ever current again. */
     private void deleteVersions(S3Client s3, String key, boolean mustErase) throws IOException {
         try {
-            List<String> versions = new ArrayList<>();
-            List<String> markers = new ArrayList<>();
-            for (var page : s3.listObjectVersionsPaginator(
-                    list -> list.bucket(bucket.name()).prefix(key))) {
-                page.versions().stream().filter(it -> it.key().equals(key)).forEach(it -> versions.add(it.versionId()));
-                page.deleteMarkers().stream()
-                        .filter(it -> it.key().equals(key))
-                        .forEach(it -> markers.add(it.versionId()));
-            }
-            versions.addAll(markers);
-            for (String id : versions) {
+            ListObjectVersionsResponse found =
+                    s3.listObjectVersions(list -> list.bucket(bucket.name()).prefix(key));
+            List<String> ids = new ArrayList<>();
+            found.versions().stream().filter(it -> it.key().equals(key)).forEach(it -> ids.add(it.versionId()));
+            found.deleteMarkers().stream().filter(it -> it.key().equals(key)).forEach(it -> ids.add(it.versionId()));
+            for (String id : ids) {
                 s3.deleteObject(delete -> delete.bucket(bucket.name()).key(key).versionId(id));
             }
         } catch (S3Exception e) {

@@ -37,6 +37,8 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -170,18 +172,22 @@ final class TierOperations implements AutoCloseable {
 
     private void findOnAllNodes(RequestContext context, FindObjectRequest probe) {
         RequestContext own = node.ownRequest().withDeadline(context.left());
+        List<CompletableFuture<FindObjectResponse>> answers = new ArrayList<>();
         for (int id : node.state().image().nodes().keySet()) {
             if (!node.state().isDown(id)) {
-                node.forwarder()
+                answers.add(node.forwarder()
                         .runOn(
                                 own,
                                 id,
                                 () -> find(probe),
                                 other ->
-                                        TierNodeServiceGrpc.newFutureStub(other).findObject(probe))
-                        .join();
+                                        TierNodeServiceGrpc.newFutureStub(other).findObject(probe)));
             }
         }
+        CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .exceptionally(failure -> null)
+                .join(); // no node may still look for the object when it is deleted
+        answers.forEach(CompletableFuture::join);
     }
 
     /** Each node has its own credentials and its own way to the store, so each tries all calls. */
