@@ -1,12 +1,12 @@
 package io.holdfast.node.tier;
 
-import com.google.common.io.ByteSource;
 import static io.holdfast.chaos.RunningCluster.PATIENCE;
 import static io.holdfast.chaos.RunningCluster.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import com.google.common.io.ByteSource;
 import io.holdfast.chaos.environment.FaultyBucket;
 import io.holdfast.chaos.environment.FaultyBucket.Fault;
 import io.holdfast.storage.log.Checksums;
@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -155,7 +154,9 @@ class BucketObjectsIT {
     void shouldRefuseAStoreThatLacksWhatTheTierNeeds(Fault fault, String advice) {
         bucket.set(fault);
 
-        assertThatIOException().isThrownBy(() -> new StoreProbe(store).run(true)).withMessageContaining(advice);
+        assertThatIOException()
+                .isThrownBy(() -> new StoreProbe(store).run(true))
+                .withMessageContaining(advice);
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.holdfast.consensus.offload;
 
-import io.holdfast.storage.log.LogSlice;
 import io.holdfast.consensus.partition.PartitionReplica;
 import io.holdfast.consensus.tier.ObjectRows;
 import io.holdfast.internal.v1.OffloadCommand;
 import io.holdfast.internal.v1.TierCommand;
+import io.holdfast.storage.log.LogSlice;
 import io.holdfast.storage.tier.ObjectFile;
 import io.holdfast.storage.tier.ObjectStore;
 import java.io.IOException;
@@ -57,8 +57,7 @@ public final class Upload {
         long from = replica.log().localStart(); // from here on, only a trim moves it without ending the intent
         Path file = Files.createTempFile(folder, "", "");
         try {
-            ObjectFile object =
-                    ObjectFile.write(file, name, this::read, from, plan.limit(), plan.objectBytes());
+            ObjectFile object = ObjectFile.write(file, name, this::read, from, plan.limit(), plan.objectBytes());
             if (object.untilOffset() == from) {
                 return 0;
             }

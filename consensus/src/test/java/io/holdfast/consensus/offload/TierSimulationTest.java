@@ -1,28 +1,28 @@
 package io.holdfast.consensus.offload;
 
-import java.io.ByteArrayInputStream;
-import java.io.SequenceInputStream;
-import java.util.Collections;
-import java.util.HashSet;
-import java.util.Set;
-import io.holdfast.storage.log.LogSlice;
-import io.holdfast.storage.tier.DamagedObjectException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.build.Seeds;
 import io.holdfast.internal.v1.TierCommand;
+import io.holdfast.storage.log.LogSlice;
 import io.holdfast.storage.log.RecordCount;
+import io.holdfast.storage.tier.DamagedObjectException;
 import io.holdfast.storage.tier.ObjectStore;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,15 +1,14 @@
 package io.holdfast.node.tier;
 
-import software.amazon.awssdk.http.ContentStreamProvider;
-import java.io.UncheckedIOException;
-import com.google.common.io.MoreFiles;
 import com.google.common.io.ByteSource;
+import com.google.common.io.MoreFiles;
 import io.holdfast.storage.tier.ObjectStore;
 import io.holdfast.storage.tier.WholeObjects;
 import io.holdfast.v1.TierStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -24,6 +23,7 @@ import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.core.sync.ResponseTransformer;
+import software.amazon.awssdk.http.ContentStreamProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;

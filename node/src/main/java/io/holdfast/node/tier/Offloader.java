@@ -1,6 +1,5 @@
 package io.holdfast.node.tier;
 
-import java.util.concurrent.locks.LockSupport;
 import com.google.common.collect.MapMaker;
 import com.google.protobuf.util.Durations;
 import io.holdfast.consensus.FutureFailures;
@@ -30,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

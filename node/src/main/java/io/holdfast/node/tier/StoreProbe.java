@@ -1,12 +1,10 @@
 package io.holdfast.node.tier;
 
-import java.nio.charset.StandardCharsets;
 import com.google.common.io.ByteSource;
 import io.holdfast.storage.tier.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;

@@ -1,9 +1,9 @@
 package io.holdfast.node.tier;
 
-import com.google.common.io.ByteSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.io.ByteSource;
 import io.holdfast.consensus.FutureFailures;
 import io.holdfast.consensus.Refusal;
 import io.holdfast.consensus.ThreadPools;
@@ -35,7 +35,6 @@ import io.holdfast.v1.TierServiceGrpc;
 import io.holdfast.v1.TierStore;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

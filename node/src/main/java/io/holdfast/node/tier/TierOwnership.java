@@ -1,8 +1,8 @@
 package io.holdfast.node.tier;
 
-import com.google.common.io.ByteSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.io.ByteSource;
 import io.holdfast.consensus.ThreadPools;
 import io.holdfast.internal.v1.ConfirmHomeRequest;
 import io.holdfast.internal.v1.ConfirmHomeResponse;
@@ -13,9 +13,7 @@ import io.holdfast.node.request.RepeatedTask;
 import io.holdfast.storage.tier.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;

@@ -1,7 +1,6 @@
 package io.holdfast.storage.tier;
 
 import com.google.common.io.ByteSource;
-import java.io.OutputStream;
 import com.google.common.io.ByteStreams;
 import io.holdfast.storage.log.DurableDirectory;
 import java.io.IOException;

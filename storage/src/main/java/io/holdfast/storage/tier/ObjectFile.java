@@ -1,6 +1,5 @@
 package io.holdfast.storage.tier;
 
-import java.util.function.IntConsumer;
 import com.google.common.io.ByteSource;
 import io.holdfast.record.RecordBatch;
 import io.holdfast.storage.log.BatchEntry;
@@ -10,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -18,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 
 /**
  * An object in a local file, ready for its upload. The file lets the upload finish even if the log is trimmed meanwhile.

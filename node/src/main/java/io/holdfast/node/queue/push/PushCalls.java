@@ -1,32 +1,32 @@
 package io.holdfast.node.queue.push;
 
-import org.apache.hc.core5.http.impl.Http1StreamListener;
-import org.apache.hc.core5.http.config.Http1Config;
-import org.apache.hc.core5.http.HttpRequest;
-import org.apache.hc.core5.http.HttpResponse;
-import org.apache.hc.core5.http.HttpConnection;
 import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.apache.hc.client5.http.ConnectTimeoutException;
 import org.apache.hc.client5.http.classic.methods.HttpPost;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.protocol.HttpClientContext;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.HttpConnection;
 import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.HttpRequest;
+import org.apache.hc.core5.http.HttpResponse;
 import org.apache.hc.core5.http.HttpStatus;
 import org.apache.hc.core5.http.MessageConstraintException;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.Http1StreamListener;
 import org.apache.hc.core5.http.impl.io.HttpRequestExecutor;
 import org.apache.hc.core5.http.io.HttpClientConnection;
 import org.apache.hc.core5.http.io.HttpResponseInformationCallback;
@@ -62,7 +62,8 @@ final class PushCalls implements AutoCloseable {
         call.answer
                 .completeOnTimeout(
                         PushResult.none("no response within " + timeoutMs + " ms"), timeoutMs, TimeUnit.MILLISECONDS)
-                .thenAcceptAsync(answer -> result.complete(call.status == 0 ? answer : PushResult.of(call.status)), loop);
+                .thenAcceptAsync(
+                        answer -> result.complete(call.status == 0 ? answer : PushResult.of(call.status)), loop);
         result.thenRun(thread::interrupt);
         return result;
     }
@@ -109,7 +110,8 @@ final class PushCalls implements AutoCloseable {
             status = response.getCode();
             answer.completeOnTimeout(PushResult.of(status), BODY_MS, TimeUnit.MILLISECONDS);
             if (response.getEntity() != null
-                    && response.getEntity().getContent().readNBytes(RESPONSE_BYTES_MAX + 1).length > RESPONSE_BYTES_MAX) {
+                    && response.getEntity().getContent().readNBytes(RESPONSE_BYTES_MAX + 1).length
+                            > RESPONSE_BYTES_MAX) {
                 request.cancel();
             }
             return PushResult.of(status);

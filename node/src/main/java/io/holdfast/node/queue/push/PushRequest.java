@@ -1,32 +1,18 @@
 package io.holdfast.node.queue.push;
 
-import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
-import org.apache.hc.client5.http.classic.methods.HttpPost;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.protobuf.util.Timestamps;
 import io.holdfast.internal.v1.GroupRow;
-import io.holdfast.node.config.PushHosts;
 import io.holdfast.node.message.RecordAttributes;
 import io.holdfast.v1.Delivery;
 import io.holdfast.v1.PushConfig;
 import io.holdfast.v1.PushFormat;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.StoredRecord;
-import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http.DefaultFullHttpRequest;
-import io.netty.handler.codec.http.DefaultHttpHeaders;
-import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValidationUtil;
-import io.netty.handler.codec.http.HttpHeaderValues;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpVersion;
-import io.netty.util.AsciiString;
 import java.net.URI;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.apache.hc.client5.http.classic.methods.HttpPost;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ObjectNode;
 

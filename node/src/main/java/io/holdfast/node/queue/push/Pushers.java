@@ -1,7 +1,6 @@
 package io.holdfast.node.queue.push;
 
 import io.holdfast.consensus.ThreadPools;
-import org.apache.hc.core5.ssl.SSLContexts;
 import io.holdfast.consensus.memory.MemoryUse;
 import io.holdfast.consensus.raft.GroupId;
 import io.holdfast.internal.v1.GroupRow;
@@ -20,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.hc.core5.ssl.SSLContexts;
 
 /** The push thread, with a {@link Pusher} for each group that may push. Any thread. */
 final class Pushers implements AutoCloseable {

@@ -1,11 +1,10 @@
 package io.holdfast.node.queue.push;
 
-import io.holdfast.node.message.RecordAttributes;
-import org.apache.hc.core5.ssl.SSLContexts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.node.message.RecordAttributes;
 import io.holdfast.v1.PushFormat;
 import io.holdfast.v1.Record;
 import java.io.BufferedReader;
@@ -29,6 +28,7 @@ import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.apache.hc.core5.ssl.SSLContexts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

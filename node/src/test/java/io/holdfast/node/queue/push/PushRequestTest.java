@@ -1,8 +1,5 @@
 package io.holdfast.node.queue.push;
 
-import java.util.Arrays;
-import org.apache.hc.core5.http.Header;
-import org.apache.hc.client5.http.classic.methods.HttpPost;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,8 +11,10 @@ import io.holdfast.v1.Delivery;
 import io.holdfast.v1.PushFormat;
 import io.holdfast.v1.Record;
 import io.holdfast.v1.StoredRecord;
-import io.netty.handler.codec.http.FullHttpRequest;
 import java.io.IOException;
+import java.util.Arrays;
+import org.apache.hc.client5.http.classic.methods.HttpPost;
+import org.apache.hc.core5.http.Header;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,7 +52,8 @@ class PushRequestTest {
 
         assertThat(request.getRequestUri()).isEqualTo("/?a=%20%C3%A9");
         assertThat(request.getFirstHeader("content-type").getValue()).isEqualTo("application/json");
-        assertThat(JSON.readTree(new String(request.getEntity().getContent().readAllBytes(), UTF_8))).isEqualTo(JSON.readTree("""
+        assertThat(JSON.readTree(new String(request.getEntity().getContent().readAllBytes(), UTF_8)))
+                .isEqualTo(JSON.readTree("""
                 {"deliveryAttempt": 3, "subscription": "mail", "message": {
                   "attributes": {"region": "eu"}, "data": "aGVsbG8=", "orderingKey": "k",
                   "messageId": "100000000000007", "message_id": "100000000000007",
@@ -65,7 +65,8 @@ class PushRequestTest {
     void shouldSendOnlyTheValueIfRaw() throws IOException {
         HttpPost request = http(PushFormat.PUSH_FORMAT_RAW, "region", "eu");
 
-        assertThat(new String(request.getEntity().getContent().readAllBytes(), UTF_8)).isEqualTo("hello");
+        assertThat(new String(request.getEntity().getContent().readAllBytes(), UTF_8))
+                .isEqualTo("hello");
         assertThat(request.getHeaders()).extracting(Header::getName).containsOnly("user-agent", "content-type");
     }
 
