@@ -90,7 +90,7 @@ final class ClusterView {
     List<ReplicaTier> tiers(String topic, List<Integer> nodes) {
         return nodes.stream()
                 .flatMap(node -> client.cluster().describe(environment.address(node)).replicas().stream())
-                .filter(replica -> replica.partition().equals(TopicPartition.of(topic, 0)))
+                .filter(replica -> replica.partition().matches(TopicPartition.of(topic, 0)))
                 .map(ReplicaDescription::tier)
                 .filter(Objects::nonNull)
                 .toList();
