@@ -42,6 +42,7 @@ class TierBucketIT extends TierCluster {
     @Test
     void shouldWorkWithS3Proxy(@TempDir Path folder) throws Exception {
         try (S3Server server = S3Server.start(folder, BUCKET)) {
+            refuseAMissingBucket(server);
             use(server);
         }
     }
@@ -50,6 +51,7 @@ class TierBucketIT extends TierCluster {
     @Test
     void shouldWorkWithMinio(@TempDir Path folder) throws Exception {
         try (S3Server server = S3Server.startMinio(folder, BUCKET)) {
+            refuseAMissingBucket(server);
             eraseVersions(server);
             use(server);
         }
@@ -64,11 +66,23 @@ class TierBucketIT extends TierCluster {
         }
     }
 
+    /** SeaweedFS would create it. */
+    private static void refuseAMissingBucket(S3Server server) {
+        String endpoint = server.endpoint().toString();
+        assertThatThrownBy(() -> client.tier().set("s3://absent/tier", endpoint))
+                .hasMessageContaining("there is no bucket absent");
+    }
+
     /** The nodes try the store with objects that they delete as they do those with records. */
     private static void eraseVersions(S3Server server) {
         try (S3Client s3 = server.client()) {
             s3.createBucket(create -> create.bucket("versioned"));
             s3.putBucketVersioning(put -> put.bucket("versioned").versioningConfiguration(on -> on.status("Enabled")));
+            // SeaweedFS can take 20 s for the first object.
+            String first = s3.putObject(put -> put.bucket("versioned").key("first"), RequestBody.fromString("ready"))
+                    .versionId();
+            s3.deleteObject(delete -> delete.bucket("versioned").key("first").versionId(first));
+
             client.tier().set("s3://versioned", server.endpoint().toString());
 
             ListObjectVersionsResponse left = s3.listObjectVersions(list -> list.bucket("versioned"));
@@ -82,8 +96,6 @@ class TierBucketIT extends TierCluster {
     private static void use(S3Server server) throws IOException {
         try (S3Client s3 = server.client();
                 FaultyLink link = new FaultyLink(server.endpoint().getPort())) {
-            assertThatThrownBy(() -> client.tier().set("s3://absent/tier", link.url()))
-                    .hasMessageContaining("there is no bucket absent");
             assertThatThrownBy(() -> client.tier().set("s3://" + BUCKET, "localhost:9000"))
                     .hasMessageContaining("begin the endpoint with https://");
             assertThatThrownBy(() -> client.tier().set("s3://" + BUCKET + "/" + "\u20ac".repeat(310), link.url()))
