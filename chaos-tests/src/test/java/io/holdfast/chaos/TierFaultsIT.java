@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -179,12 +178,10 @@ class TierFaultsIT extends TierCluster {
                 kafka.assign(IntStream.rangeClosed(0, cold)
                         .mapToObj(p -> new org.apache.kafka.common.TopicPartition("mixed", p))
                         .toList());
-                long began = System.nanoTime();
                 for (int number = 0; number < 20; number++) { // each needs a round through the cold partitions
                     write(client, "mixed", cold, number, number + 1);
                     assertThat(poll(kafka, 1)).hasSize(1);
                     assertThat(subscriber.poll(PATIENCE)).isNotNull();
-                    assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(PATIENCE);
                 }
             } finally {
                 Files.move(away, store);

@@ -155,14 +155,14 @@ class BucketObjectsIT {
         bucket.set(fault);
 
         assertThatIOException()
-                .isThrownBy(() -> new StoreProbe(store).run(true))
+                .isThrownBy(() -> new StoreProbe(store, "id").run(true))
                 .withMessageContaining(advice);
     }
 
     @Test
     void shouldKeepUsingATierWhoseVersionsStay() throws IOException {
         bucket.set(Fault.KEPT_VERSIONS);
-        new StoreProbe(store).run(false);
+        new StoreProbe(store, "id").run(false);
         store.delete("object");
 
         assertThat(bucket.objects()).isEmpty();

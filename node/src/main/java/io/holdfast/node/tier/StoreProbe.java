@@ -7,17 +7,20 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.UUID;
 
 /** Tries each kind of call that the tier makes, with an object of its own. For a thread that may wait for the store. */
 final class StoreProbe {
     private final ObjectStore store;
-    private final String top = UUID.randomUUID() + ".probe";
-    private final String folder = top + "/";
-    private final String name = folder + "object";
+    private final String top;
+    private final String folder;
+    private final String name;
 
-    StoreProbe(ObjectStore store) {
+    /** @param id no other probe may have it at the same time. A store that refuses deletions keeps one object for each */
+    StoreProbe(ObjectStore store, String id) {
         this.store = store;
+        top = id + ".probe";
+        folder = top + "/";
+        name = folder + "object";
     }
 
     /**

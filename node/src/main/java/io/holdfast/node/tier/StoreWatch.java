@@ -92,7 +92,7 @@ final class StoreWatch implements AutoCloseable {
 
     private TryStoreResponse probe() {
         try {
-            new StoreProbe(stores.current()).run(false);
+            new StoreProbe(stores.current(), state.clusterId() + "-" + state.nodeId()).run(false);
             return TryStoreResponse.getDefaultInstance();
         } catch (IOException e) {
             throw Refusal.of(ErrorReason.ERROR_REASON_UNAVAILABLE, "mend the store of the tier: " + e.getMessage());

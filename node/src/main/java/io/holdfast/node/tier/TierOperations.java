@@ -185,7 +185,7 @@ final class TierOperations implements AutoCloseable {
                     if (!MarkedStore.has(store, request.getName())) {
                         throw new IOException("it does not find there what another node has written");
                     }
-                    new StoreProbe(store).run(!isInUse(request.getStore()));
+                    new StoreProbe(store, UUID.randomUUID().toString()).run(!isInUse(request.getStore()));
                 })
                 .thenApply(ok -> FindObjectResponse.getDefaultInstance());
     }
