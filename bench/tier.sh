@@ -4,8 +4,8 @@
 #
 #   bench/tier.sh
 #
-# Variables: HISTORY_MIB (20480), LOCAL_MIB (1024), ROUNDS (3), BENCH_WORK, HOLDFAST_PARTITIONS_ENGINE. STORE_DIR names a
-# folder for MinIO on another disk than that of the nodes.
+# Variables: HISTORY_MIB (20480), LOCAL_MIB (1024), WARM_UPS (1), ROUNDS (3), BENCH_WORK, HOLDFAST_PARTITIONS_ENGINE. STORE_DIR names a
+# folder for MinIO on another disk than that of the nodes. MEASURE=writes compares only the writes with and without the tier.
 # shellcheck source=lib.sh
 . "$(dirname "$0")/lib.sh"
 
@@ -22,4 +22,5 @@ trap 'down_nodes tier; kill "$store"; rm -rf "$objects"' EXIT
 trap 'exit 1' INT TERM
 up_nodes tier 21400
 "$java" -Xmx2g -XX:+UseParallelGC -cp "$classpath" io.holdfast.bench.peer.TierLoad servers="$servers" launcher="$root/holdfast" \
-  cluster="$work/tier" store=21900 history="${HISTORY_MIB:-20480}" local="${LOCAL_MIB:-1024}" rounds="${ROUNDS:-3}"
+  cluster="$work/tier" store=21900 history="${HISTORY_MIB:-20480}" local="${LOCAL_MIB:-1024}" rounds="${ROUNDS:-3}" \
+  warmUps="${WARM_UPS:-1}" measure="${MEASURE:-all}"

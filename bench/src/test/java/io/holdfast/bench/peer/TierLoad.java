@@ -41,7 +41,8 @@ import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** The load of bench/tier.sh. Arguments are KEY=VALUE: servers, launcher, cluster (its folder), store (a port), history and local (MiB), rounds. */
+/** The load of bench/tier.sh. Arguments are KEY=VALUE: servers, launcher, cluster (its folder), store (a port), history and local (MiB),
+ * warmUps, rounds, measure. */
 final class TierLoad {
     private static final String HISTORY = "history";
     private static final String LOCAL = "local";
@@ -73,10 +74,13 @@ final class TierLoad {
     private void run() throws Exception {
         client.tier().set("s3://bench/tier", link.url());
         System.out.println("| measure | result |\n|---|--:|");
-        client.topics().create(LOCAL, TopicConfig.builder().partitions(1).build());
-        write(LOCAL, localRecords);
-        row("a new node is ready, with only the local part", "%.1f s", replaceANode(LOCAL));
-        client.topics().delete(LOCAL);
+        boolean measuresAll = !given.get("measure").equals("writes");
+        if (measuresAll) {
+            client.topics().create(LOCAL, TopicConfig.builder().partitions(1).build());
+            write(LOCAL, localRecords);
+            row("a new node is ready, with only the local part", "%.1f s", replaceANode(LOCAL));
+            client.topics().delete(LOCAL);
+        }
 
         client.topics()
                 .create(
@@ -92,6 +96,14 @@ final class TierLoad {
                 "%.0f MB/s",
                 leader(HISTORY).tier().bytes() / 1e6 / seconds(began));
         row("the partition on a disk afterwards", "%.0f MiB", diskBytes / 1048576.0);
+        if (measuresAll) {
+            replaceAndRead();
+        }
+        link.delay(50);
+        compareWrites(measuresAll);
+    }
+
+    private void replaceAndRead() throws Exception {
         row(
                 "a new node is ready, with " + (leader(HISTORY).tier().bytes() >> 20) + " MiB in the tier",
                 "%.1f s",
@@ -104,7 +116,6 @@ final class TierLoad {
                 "%.0f MB/s",
                 read(HISTORY, localRecords, Long.MAX_VALUE));
         readWithMany();
-        compareWrites();
     }
 
     private static void row(String measure, String format, double value) {
@@ -226,7 +237,7 @@ final class TierLoad {
     }
 
     /** Beside the measured writes, others write 10 MB/s, and one reader takes as much. The three cases take turns. */
-    private void compareWrites() throws Exception {
+    private void compareWrites(boolean withHang) throws Exception {
         client.topics().create("measured", TopicConfig.builder().partitions(1).build());
         client.topics()
                 .create(
@@ -237,18 +248,21 @@ final class TierLoad {
                                 .build());
         write(LOCAL, localRecords);
         Map<String, List<Double>> p99 = new LinkedHashMap<>();
-        for (int round = 0; round <= Integer.parseInt(given.get("rounds")); round++) {
-            if (round == 1) {
-                p99.clear(); // the warm-up
+        int warmUps = Integer.parseInt(given.get("warmUps"));
+        for (int round = 0; round < warmUps + Integer.parseInt(given.get("rounds")); round++) {
+            if (round == warmUps) {
+                p99.clear();
             }
             long middle = leader(LOCAL).highWatermark() - localRecords / 2;
             p99.computeIfAbsent("without the tier", name -> new ArrayList<>()).add(p99(LOCAL, middle));
             p99.computeIfAbsent("during uploads and cold reads", name -> new ArrayList<>())
                     .add(p99(HISTORY, round * localRecords / 4));
-            link.hang();
-            p99.computeIfAbsent("while the store hangs", name -> new ArrayList<>())
-                    .add(p99(HISTORY, 0));
-            link.resume();
+            if (withHang) {
+                link.hang();
+                p99.computeIfAbsent("while the store hangs", name -> new ArrayList<>())
+                        .add(p99(HISTORY, 0));
+                link.resume();
+            }
             awaitLocalBelow(localRecords + 64 * RECORDS_PER_MIB);
         }
         p99.forEach((name, ms) -> row(
