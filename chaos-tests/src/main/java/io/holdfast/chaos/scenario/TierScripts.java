@@ -6,6 +6,7 @@ import io.holdfast.chaos.workload.LogShape;
 import io.holdfast.client.HoldfastClient;
 import io.holdfast.client.Producer;
 import io.holdfast.client.ProducerRecord;
+import io.holdfast.client.ReplicaDescription;
 import io.holdfast.client.ReplicaTier;
 import io.holdfast.client.TopicConfig;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /** Scripts in which records move to the tier while nodes and the store fail. */
@@ -117,8 +119,15 @@ final class TierScripts {
 
     /** The final reads show nothing about the tier if no record is there. */
     private static void checkObjects(Run run) {
-        if (localStart(run, TOPIC) == 0) {
-            throw new IllegalStateException("the tier has no objects");
+        try (HoldfastClient client = run.connect()) {
+            List<ReplicaTier> tiers = client.cluster().describe().replicas().stream()
+                    .map(ReplicaDescription::tier)
+                    .filter(Objects::nonNull)
+                    .toList();
+            if (tiers.stream().mapToLong(ReplicaTier::objects).sum() == 0
+                    || tiers.stream().anyMatch(tier -> !tier.damagedObjects().isEmpty())) {
+                throw new IllegalStateException("the tier has no objects, or damaged ones: " + tiers);
+            }
         }
         checkUndamaged(run);
     }

@@ -37,7 +37,8 @@ import org.slf4j.event.Level;
 
 /**
  * Moves the records that are beyond the local limits of their topics to the tier, in partitions that this node leads. A partition has one
- * object under way. It waits for a whole object, unless the disk of one of its replicas needs the space. The steps of an {@link Upload} need no memory of earlier ones, so another leader just begins again. Any thread.
+ * object under way. It waits for a whole object, unless the disk of one of its replicas needs the space. The steps of an {@link Upload}
+ * need no memory of earlier ones, so another leader just begins again. Any thread.
  */
 final class Offloader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Offloader.class);
